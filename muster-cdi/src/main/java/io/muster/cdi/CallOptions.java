@@ -9,7 +9,6 @@ import io.muster.cdi.options.OptionScope;
 import io.muster.cdi.options.OptionScope.Options;
 import io.muster.cdi.options.OptionScope.Place;
 import io.muster.cdi.options.UnusedKeys;
-import io.muster.platform.DeferredTypes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
@@ -168,10 +167,7 @@ public final class CallOptions {
         OptionScope outer = OptionScope.swap(scope);
         try {
             Object result = DeferredWork.covered(scope, outer, call.call());
-            if (result == null || DeferredTypes.asUni(result.getClass()) == null) {
-                UnusedKeys.check(scope, code, keyless);
-            }
-            return (T) result;
+            return (T) UnusedKeys.checked(scope, code, keyless, result);
         } finally {
             OptionScope.swap(outer);
         }

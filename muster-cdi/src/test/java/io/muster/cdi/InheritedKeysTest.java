@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.CommandId;
 import io.muster.IdempotencyConflictException;
 import io.muster.cdi.service.ServiceRuntime;
+import io.muster.testing.process.Await;
 import io.muster.testing.scale.Timeouts;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
@@ -316,6 +317,30 @@ class InheritedKeysTest {
                         .join());
             }
             assertEquals(1, warnings.with("MUSTER-0119 a block has not used").size());
+        }
+    }
+
+    @Test
+    void aWriteThatFollowsAnInnerBlockWithoutTheKeyIsReported() {
+        CompletableFuture<Integer> gate = new CompletableFuture<>();
+        CallOptions inner = CallOptions.key("s-fee");
+        Supplier<CompletionStage<Integer>> fee =
+                () -> inner.call(() -> till.payStage("s-fee", 1).thenCompose(n -> gate));
+        try (Warnings warnings = new Warnings()) {
+            CompletionStage<Integer> stage =
+                    CallOptions.key("s").call(() -> fee.get().thenCompose(n -> till.payStage("s", 1)));
+            gate.complete(0);
+            assertEquals(1, await(Uni.createFrom().completionStage(stage)));
+            Await.until(
+                    "the warning",
+                    Timeouts.seconds(10),
+                    () -> warnings.with("MUSTER-0119 a block has not used").size() == 1);
+
+            Uni<Integer> uni = CallOptions.key("t").call(() -> CallOptions.key("t-fee")
+                    .call(() -> till.payUni("t-fee"))
+                    .chain(() -> till.payUni("t")));
+            assertEquals(1, await(uni));
+            assertEquals(2, warnings.with("MUSTER-0119 a block has not used").size());
         }
     }
 

@@ -41,10 +41,10 @@ public final class DeferredWork {
             // This block answers for the work that it returns.
             outer.claim().reach();
         }
-        if (claim.isReached()) {
+        Class<?> uni = DeferredTypes.asUni(result.getClass());
+        if (claim.isReached() && (uni != null || !claim.isCarried())) {
             return result;
         }
-        Class<?> uni = DeferredTypes.asUni(result.getClass());
         if (uni != null) {
             return withKey(scope, claim, uni, result);
         }
@@ -53,7 +53,7 @@ public final class DeferredWork {
             // Others may share the block's future, so only a copy ever fails.
             CompletableFuture<@Nullable Object> copy = future.newIncompleteFuture();
             if (claim.watch(future, copy)) {
-                relay(future, copy);
+                relay(claim, future, copy);
                 if (copy.getClass() == future.getClass() && result instanceof Future) {
                     return copy;
                 }
@@ -65,6 +65,15 @@ public final class DeferredWork {
             throw claim.dropped();
         }
         return result;
+    }
+
+    /** Returns a {@code Uni} that runs an action at the end of each subscription to another. */
+    static Object eventually(Class<?> uni, Object work, Runnable action) {
+        try {
+            return invoke(uni.getMethod("eventually", Runnable.class), work, action);
+        } catch (NoSuchMethodException e) {
+            return work;
+        }
     }
 
     private static boolean isDone(Object work) {
@@ -126,18 +135,21 @@ public final class DeferredWork {
             CompletableFuture<?> running = subscription.get();
             // This subscription is Muster's own. Its end keeps the remaining steps from writing without the key.
             outcome.whenComplete((value, failure) -> running.cancel(false));
-            relay(running, outcome);
+            relay(claim, running, outcome);
         };
         new OptionScope(scope.options(), claim, Place.OWN).carry(subscribe).run();
     }
 
     /** Passes the result of a future to its copy, and the caller's cancellation of the copy back. */
     @SuppressWarnings("FutureReturnValueIgnored") // the copy has the outcome
-    private static void relay(CompletableFuture<?> source, CompletableFuture<@Nullable Object> copy) {
+    private static void relay(KeyClaim claim, CompletableFuture<?> source, CompletableFuture<@Nullable Object> copy) {
         source.whenComplete((value, failure) -> {
             // The dependents of the copy run on this thread, but are not a part of the block.
             OptionScope scope = OptionScope.swap(null);
             try {
+                if (scope != null && claim.equals(scope.claim())) {
+                    claim.settle();
+                }
                 if (failure == null) {
                     copy.complete(value);
                 } else {

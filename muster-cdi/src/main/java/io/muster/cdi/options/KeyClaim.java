@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ public final class KeyClaim {
     private @Nullable String takenBy;
     private boolean held;
     private boolean written;
+    private boolean settled;
     private int carriers;
     private @Nullable Future<?> work;
     private @Nullable CompletableFuture<?> outcome;
@@ -125,23 +127,28 @@ public final class KeyClaim {
         return reached;
     }
 
-    /**
-     * Ends this claim when its own steps complete work that the caller gets without a copy. The claim outlives a
-     * timeout or a cancellation, because they do not stop the earlier steps.
-     */
-    @SuppressWarnings("FutureReturnValueIgnored") // the caller gets the outcome
-    void endWith(CompletableFuture<?> returned) {
-        end = returned;
-        returned.whenComplete((value, failure) -> {
-            if (!OptionScope.carries(this)) {
-                end = null;
-            }
-        });
+    synchronized boolean isCarried() {
+        return carriers > 0;
     }
 
+    synchronized boolean isWritten() {
+        return written;
+    }
+
+    /** Ends this claim with work that the caller gets without a copy. */
+    void endWith(Future<?> returned) {
+        end = returned;
+    }
+
+    /** Returns whether that work has ended. A timeout or a cancellation does not count: its earlier steps go on. */
     boolean hasEnded() {
         Future<?> returned = end;
-        return returned != null && returned.isDone();
+        return returned != null
+                && switch (returned.state()) {
+                    case SUCCESS -> true;
+                    case FAILED -> !(returned.exceptionNow() instanceof TimeoutException);
+                    case RUNNING, CANCELLED -> false;
+                };
     }
 
     /** Returns a claim for another run of the deferred work, which then repeats its write under the same key. */
@@ -177,10 +184,15 @@ public final class KeyClaim {
         ready.forEach(Runnable::run);
     }
 
-    /** Runs an action once no task carries this claim. */
+    /** Records that a task which carries this claim has completed the work. */
+    synchronized void settle() {
+        settled = true;
+    }
+
+    /** Runs an action once no task carries this claim, or one of them has completed the work. */
     void whenIdle(Runnable action) {
         synchronized (this) {
-            if (carriers > 0) {
+            if (carriers > 0 && !settled) {
                 waiting.add(action);
                 return;
             }

@@ -53,12 +53,6 @@ public record OptionScope(Options options, @Nullable KeyClaim claim, Place place
         return scope != null && scope.claim != null && scope.claim.hasEnded() ? null : scope;
     }
 
-    /** Returns whether the calling thread runs in a scope with a claim, even if that has ended. */
-    static boolean carries(KeyClaim claim) {
-        OptionScope scope = CURRENT.get();
-        return scope != null && claim.equals(scope.claim);
-    }
-
     /** Sets the scope of the calling thread. Returns the previous one, which the caller must set again afterwards. */
     public static @Nullable OptionScope swap(@Nullable OptionScope scope) {
         OptionScope outer = CURRENT.get();

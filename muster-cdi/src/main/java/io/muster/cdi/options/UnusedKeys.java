@@ -1,8 +1,11 @@
 package io.muster.cdi.options;
 
 import io.muster.codes.NodeCodes;
+import io.muster.platform.DeferredTypes;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Warns of a block that may have waited for a write in another thread, which its key did not reach. That write may also
@@ -31,16 +34,34 @@ public final class UnusedKeys {
     }
 
     /**
-     * Checks a block that has returned, and warns once for each place in the code.
+     * Checks a block at the end of the work that it has returned, and warns once for each place in the code.
      *
      * @param code the class of the block's lambda
      * @param keylessBefore the result of {@link #keylessWrites} at the start of the block
+     * @return the result of the block, or a {@code Uni} that stands for it
      */
-    public static void check(OptionScope scope, Class<?> code, long keylessBefore) {
+    public static @Nullable Object checked(
+            OptionScope scope, Class<?> code, long keylessBefore, @Nullable Object result) {
         KeyClaim claim = scope.claim();
-        if (claim != null
-                && scope.place() == OptionScope.Place.OWN
-                && claim.isLost()
+        if (claim == null || scope.place() != OptionScope.Place.OWN || claim.isWritten()) {
+            return result;
+        }
+        Runnable check = () -> check(claim, code, keylessBefore);
+        Class<?> uni = result == null ? null : DeferredTypes.asUni(result.getClass());
+        if (result != null && uni != null) {
+            // The key follows every other Uni, or that fails.
+            return claim.isReached() ? DeferredWork.eventually(uni, result, check) : result;
+        }
+        if (result instanceof CompletionStage<?> stage) {
+            stage.whenComplete((value, failure) -> check.run());
+        } else if (claim.isLost()) {
+            check.run();
+        }
+        return result;
+    }
+
+    private static void check(KeyClaim claim, Class<?> code, long keylessBefore) {
+        if (!claim.isWritten()
                 && keylessWrites() != keylessBefore
                 && !REPORTED.get(code).getAndSet(true)) {
             System.getLogger("io.muster.cdi")
@@ -50,7 +71,8 @@ public final class UnusedKeys {
                                     + " thread has written without one. If the block has handed its write to that"
                                     + " thread, a repeated request applies it again: put the block around the write"
                                     + " itself. This is logged once for the block",
-                            new IllegalStateException("the block has ended here"));
+                            new IllegalStateException(
+                                    "the block in " + code.getNestHost().getName() + " has ended here"));
         }
     }
 }

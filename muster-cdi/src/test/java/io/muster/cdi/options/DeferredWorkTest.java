@@ -63,23 +63,24 @@ class DeferredWorkTest {
         CompletableFuture<String> work = write.thenApply(String::valueOf);
         CompletableFuture<?> covered = (CompletableFuture<?>) DeferredWork.covered(scope, null, work);
 
-        assertTrue(cancelled ? covered.cancel(false) : work.completeExceptionally(new TimeoutException()));
+        assertTrue(cancelled ? covered.cancel(false) : work.complete("the value for a timeout"));
         task.run();
 
         assertSame(scope.claim(), write.getNow(null));
     }
 
-    @Test
-    void aFutureOfItsOwnClassThatTimesOutLeavesTheKeyToTheNextStep() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFutureOfItsOwnClassThatEndsEarlyLeavesTheKeyToTheNextStep(boolean cancelled) {
         OptionScope scope = OptionScope.of(KEYED);
         CompletableFuture<Integer> read = new CompletableFuture<>();
         Runnable task = scope.carry(() -> read.complete(0));
         CompletableFuture<KeyClaim> write = read.thenApply(n -> takeKey());
         CompletableFuture<String> work = new CompletableFuture<>() {};
         assertSame(work, DeferredWork.covered(scope, null, work));
+        CompletableFuture<String> unused = work.whenComplete((value, failure) -> task.run());
 
-        work.completeExceptionally(new TimeoutException());
-        task.run();
+        assertTrue(cancelled ? work.cancel(false) : work.completeExceptionally(new TimeoutException()));
 
         assertSame(scope.claim(), write.getNow(null));
     }
@@ -114,6 +115,35 @@ class DeferredWorkTest {
         task.run();
 
         assertTrue(keyless.getNow(false));
+    }
+
+    @Test
+    void aStepAfterTheBlockLeavesAClaimThatTheBlockHasUsed() {
+        OptionScope scope = OptionScope.of(KEYED);
+        CompletableFuture<Integer> read = new CompletableFuture<>();
+        Runnable task = scope.carry(() -> read.complete(0));
+        scope.claim().take("write", scope.place(), true);
+        CompletableFuture<?> covered = (CompletableFuture<?>) DeferredWork.covered(scope, null, read);
+        CompletableFuture<Boolean> outside = covered.thenApply(n -> OptionScope.current() == null);
+
+        task.run();
+
+        assertTrue(outside.getNow(false));
+    }
+
+    @Test
+    void aStepAfterAUniCanSubscribeAgainWithoutWaitingForItself() {
+        OptionScope scope = OptionScope.of(KEYED);
+        CompletableFuture<Integer> read = new CompletableFuture<>();
+        Runnable task = scope.carry(() -> read.complete(0));
+        Uni<?> covered =
+                (Uni<?>) DeferredWork.covered(scope, null, Uni.createFrom().completionStage(read));
+        CompletableFuture<Boolean> answered =
+                covered.map(n -> covered.subscribeAsCompletionStage().isDone()).subscribeAsCompletionStage();
+
+        task.run();
+
+        assertTrue(answered.getNow(false));
     }
 
     /** Returns the claim whose key a write on this thread gets, or null. */
