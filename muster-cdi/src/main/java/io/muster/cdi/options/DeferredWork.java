@@ -131,11 +131,14 @@ public final class DeferredWork {
         }
         Runnable subscribe = () -> {
             // Only a task that carries the claim may watch it. A read that ends now would otherwise fail the outcome.
-            claim.watch(outcome, outcome);
+            CompletableFuture<@Nullable Object> watched = new CompletableFuture<>();
+            claim.watch(watched, watched);
             CompletableFuture<?> running = subscription.get();
-            // This subscription is Muster's own. Its end keeps the remaining steps from writing without the key.
+            relay(claim, running, watched);
+            // This subscription is Muster's own. Its end keeps the remaining steps from writing without the key, so it
+            // precedes the outcome.
+            relay(claim, watched.whenComplete((value, failure) -> running.cancel(false)), outcome);
             outcome.whenComplete((value, failure) -> running.cancel(false));
-            relay(claim, running, outcome);
         };
         new OptionScope(scope.options(), claim, Place.OWN).carry(subscribe).run();
     }

@@ -1,5 +1,6 @@
 package io.muster.cdi.options;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -144,6 +146,28 @@ class DeferredWorkTest {
         task.run();
 
         assertTrue(answered.getNow(false));
+    }
+
+    @Test
+    void aUniHasStoppedWhenItsSubscriberGetsTheRefusal() {
+        OptionScope scope = OptionScope.of(KEYED);
+        CompletableFuture<Integer> read = new CompletableFuture<>();
+        Runnable task = scope.carry(() -> read.complete(0));
+        CompletableFuture<Integer> elsewhere = new CompletableFuture<>();
+        AtomicBoolean written = new AtomicBoolean();
+        Uni<Integer> work = Uni.createFrom()
+                .completionStage(read)
+                .chain(() -> Uni.createFrom().completionStage(elsewhere::copy))
+                .invoke(() -> written.set(true));
+        CompletableFuture<?> refused = ((Uni<?>) DeferredWork.covered(scope, null, work))
+                .onFailure(IllegalStateException.class)
+                .invoke(() -> elsewhere.complete(0))
+                .subscribeAsCompletionStage();
+
+        task.run();
+
+        assertTrue(refused.isCompletedExceptionally() && elsewhere.isDone());
+        assertFalse(written.get());
     }
 
     /** Returns the claim whose key a write on this thread gets, or null. */
