@@ -41,9 +41,6 @@ class DeferredWorkTest {
 
                 reads.set(task);
                 CompletableFuture<?> outcome = covered.subscribeAsCompletionStage();
-                while (!read.isDone()) {
-                    Thread.yield();
-                }
 
                 assertSame(
                         scope.claim(),
@@ -185,7 +182,7 @@ class DeferredWorkTest {
         while (!over) {
             Runnable read = reads.getAndSet(null);
             if (read == null) {
-                Thread.yield();
+                Thread.onSpinWait();
             } else {
                 for (int spins = random.nextInt(64); spins > 0; spins--) {
                     Thread.onSpinWait();
