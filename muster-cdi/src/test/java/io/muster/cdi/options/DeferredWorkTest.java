@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.scale.Timeouts;
 import io.smallrye.mutiny.Uni;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -14,8 +15,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps after a block's read get its key, whenever the read ends. The steps after the block never get it. */
 @Tag("slow")
@@ -52,36 +51,38 @@ class DeferredWorkTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aStageThatEndsBeforeItsReadLeavesTheKeyToTheNextStep(boolean cancelled) {
-        OptionScope scope = OptionScope.of(KEYED);
-        CompletableFuture<Integer> read = new CompletableFuture<>();
-        Runnable task = scope.carry(() -> read.complete(0));
-        CompletableFuture<KeyClaim> write = read.thenApply(n -> takeKey());
-        CompletableFuture<String> work = write.thenApply(String::valueOf);
-        CompletableFuture<?> covered = (CompletableFuture<?>) DeferredWork.covered(scope, null, work);
+    @Test
+    void aStageThatEndsBeforeItsReadLeavesTheKeyToTheNextStep() {
+        for (boolean cancelled : List.of(false, true)) {
+            OptionScope scope = OptionScope.of(KEYED);
+            CompletableFuture<Integer> read = new CompletableFuture<>();
+            Runnable task = scope.carry(() -> read.complete(0));
+            CompletableFuture<KeyClaim> write = read.thenApply(n -> takeKey());
+            CompletableFuture<String> work = write.thenApply(String::valueOf);
+            CompletableFuture<?> covered = (CompletableFuture<?>) DeferredWork.covered(scope, null, work);
 
-        assertTrue(cancelled ? covered.cancel(false) : work.complete("the value for a timeout"));
-        task.run();
+            assertTrue(cancelled ? covered.cancel(false) : work.complete("the value for a timeout"));
+            task.run();
 
-        assertSame(scope.claim(), write.getNow(null));
+            assertSame(scope.claim(), write.getNow(null));
+        }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFutureOfItsOwnClassThatEndsEarlyLeavesTheKeyToTheNextStep(boolean cancelled) {
-        OptionScope scope = OptionScope.of(KEYED);
-        CompletableFuture<Integer> read = new CompletableFuture<>();
-        Runnable task = scope.carry(() -> read.complete(0));
-        CompletableFuture<KeyClaim> write = read.thenApply(n -> takeKey());
-        CompletableFuture<String> work = new CompletableFuture<>() {};
-        assertSame(work, DeferredWork.covered(scope, null, work));
-        CompletableFuture<String> unused = work.whenComplete((value, failure) -> task.run());
+    @Test
+    void aFutureOfItsOwnClassThatEndsEarlyLeavesTheKeyToTheNextStep() {
+        for (boolean cancelled : List.of(false, true)) {
+            OptionScope scope = OptionScope.of(KEYED);
+            CompletableFuture<Integer> read = new CompletableFuture<>();
+            Runnable task = scope.carry(() -> read.complete(0));
+            CompletableFuture<KeyClaim> write = read.thenApply(n -> takeKey());
+            CompletableFuture<String> work = new CompletableFuture<>() {};
+            assertSame(work, DeferredWork.covered(scope, null, work));
+            CompletableFuture<String> unused = work.whenComplete((value, failure) -> task.run());
 
-        assertTrue(cancelled ? work.cancel(false) : work.completeExceptionally(new TimeoutException()));
+            assertTrue(cancelled ? work.cancel(false) : work.completeExceptionally(new TimeoutException()));
 
-        assertSame(scope.claim(), write.getNow(null));
+            assertSame(scope.claim(), write.getNow(null));
+        }
     }
 
     @Test
@@ -102,18 +103,19 @@ class DeferredWorkTest {
         assertSame(scope.claim(), taken.get());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aStepAfterTheBlockGetsNoKey(boolean ownClass) {
-        OptionScope scope = OptionScope.of(KEYED);
-        CompletableFuture<Integer> read = ownClass ? new CompletableFuture<>() {} : new CompletableFuture<>();
-        Runnable task = scope.carry(() -> read.complete(0));
-        CompletableFuture<?> covered = (CompletableFuture<?>) DeferredWork.covered(scope, null, read);
-        CompletableFuture<Boolean> keyless = covered.thenApply(n -> takeKey() == null);
+    @Test
+    void aStepAfterTheBlockGetsNoKey() {
+        for (boolean ownClass : List.of(false, true)) {
+            OptionScope scope = OptionScope.of(KEYED);
+            CompletableFuture<Integer> read = ownClass ? new CompletableFuture<>() {} : new CompletableFuture<>();
+            Runnable task = scope.carry(() -> read.complete(0));
+            CompletableFuture<?> covered = (CompletableFuture<?>) DeferredWork.covered(scope, null, read);
+            CompletableFuture<Boolean> keyless = covered.thenApply(n -> takeKey() == null);
 
-        task.run();
+            task.run();
 
-        assertTrue(keyless.getNow(false));
+            assertTrue(keyless.getNow(false));
+        }
     }
 
     @Test
