@@ -107,11 +107,12 @@ final class Rollout {
         });
     }
 
-    /** Returns whether the active build runs nowhere, and most members still wait for their broken build to go. */
+    /** Returns whether the active build runs nowhere, and most members still run one that fails its trial. */
     boolean isHeldByBrokenMajority() {
         List<String> running = members.stream().filter(cluster::isUp).toList();
         long broken = running.stream()
-                .filter(id -> isOutdated(id) && cluster.ledger(id).build() == Build.BROKEN)
+                .filter(id -> isOutdated(id)
+                        && !Build.WORKING.contains(cluster.ledger(id).build()))
                 .count();
         return 2 * broken > members.size()
                 && running.stream().noneMatch(id -> cluster.ledger(id).build() == run.monitor.activeBuild());
