@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Consistency;
 import io.muster.MembershipException;
+import io.muster.Requests;
 import io.muster.cdi.Read;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Restore;
 import io.muster.cdi.Snapshot;
 import io.muster.cdi.Write;
+import io.muster.cdi.service.ServiceRuntime;
 import io.muster.codec.StateFindings;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
@@ -35,6 +37,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -178,7 +181,19 @@ class SnapshotTurnTest {
         holds = true;
         cluster.properties.put("muster.snapshot.entries", "" + snapshotEntries);
         cluster.startAll(Accounts.class, Tenants.class);
+        // Replicas agree on turns by requests, whose connection may open after the nodes are ready.
+        int nodes = cluster.status(1).members().size();
+        IntStream.rangeClosed(1, nodes).forEach(node -> cluster.await(node, () -> reachesAll(cluster, node)));
         cluster.on(1, Accounts.class).open(LARGE);
+    }
+
+    private static boolean reachesAll(BeanCluster cluster, int node) {
+        Requests requests =
+                cluster.on(node, ServiceRuntime.class).services().node().requests();
+        return cluster.status(node).members().stream()
+                .allMatch(member -> requests.send(member.id(), "unserved", new byte[0], BeanCluster.TIMEOUT)
+                        .handle((answer, failure) -> String.valueOf(failure).contains("NOT_SERVED"))
+                        .join());
     }
 
     private Saving nextSnapshot() throws InterruptedException {
