@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The options apply to calls made by the thread that runs the block. If the block returns a stage or a {@code Uni}
  * before any write, the key follows it through its subscription and through reads of replicated beans. Work that goes
- * on in any other thread fails with {@link IllegalStateException}, because its write would lack the key.
+ * on in any other thread fails with {@link IllegalStateException}, because its write would lack the key. Such a write
+ * only logs a warning if it follows an inner block with a key, or if the returned future is of another class.
  */
 public final class CallOptions {
     /** Longer than anybody waits, and short enough to be counted in nanoseconds. */
