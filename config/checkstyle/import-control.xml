@@ -22,6 +22,8 @@
   <allow pkg="io.muster.json"/>
   <allow pkg="io.muster.codes"/>
   <allow class="io.muster.duty.ExponentialBackoff"/>
+  <!-- Every layer may ask what the calling thread does. -->
+  <allow pkg="io.muster.scope"/>
   <!-- The API may use only its service interfaces. -->
   <allow pkg="io.muster.(spi|read)" regex="true" exact-match="true" local-only="true"/>
 
@@ -79,6 +81,10 @@
   </subpackage>
   <subpackage name="platform">
     <allow pkg="io.muster.codes"/>
+    <disallow pkg="io.muster"/>
+  </subpackage>
+  <subpackage name="scope">
+    <allow pkg="io.muster.platform"/>
     <disallow pkg="io.muster"/>
   </subpackage>
   <subpackage name="duty">
@@ -174,30 +180,42 @@
     <disallow pkg="io.muster.example"/>
     <allow pkg="io.muster"/>
     <!-- Layers: each package may use only packages above it in this list. -->
-    <subpackage name="env">
-      <allow pkg="io.muster.node.(env)" regex="true"/>
+    <subpackage name="telemetry">
+      <allow pkg="io.muster.node.(telemetry)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="threads">
+      <allow pkg="io.muster.node.(telemetry|threads)" regex="true"/>
       <!-- The context of an application server is found in JNDI. -->
       <allow pkg="javax.naming"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
+    <subpackage name="clock">
+      <allow pkg="io.muster.node.(telemetry|threads|clock)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="events">
+      <allow pkg="io.muster.node.(telemetry|threads|events)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
     <subpackage name="peer">
-      <allow pkg="io.muster.node.(env|peer)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="call">
-      <allow pkg="io.muster.node.(env|call)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|call)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="request">
-      <allow pkg="io.muster.node.(env|peer|call|request)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|request)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="storage">
-      <allow pkg="io.muster.node.(env|peer|call|backup\.format|storage)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|backup\.format|storage)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="snapshots">
-      <allow pkg="io.muster.node.(env|peer|call|snapshots)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|snapshots)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="standing">
@@ -205,55 +223,55 @@
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="divergence">
-      <allow pkg="io.muster.node.(env|peer|storage|standing|divergence)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|storage|standing|divergence)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="state">
-      <allow pkg="io.muster.node.(env|call|snapshots|divergence|state|standing)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|call|snapshots|divergence|state|standing)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="membership">
-      <allow pkg="io.muster.node.(env|peer|call|membership|standing)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|membership|standing)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="write">
-      <allow pkg="io.muster.node.(env|peer|call|state|membership|write)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|state|membership|write)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="loop">
-      <allow pkg="io.muster.node.(env|peer|call|request|storage|snapshots|divergence|state|membership|write|loop|standing)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|request|storage|snapshots|divergence|state|membership|write|loop|standing)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="client">
-      <allow pkg="io.muster.node.(env|peer|call|divergence|state|loop|client|standing)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|divergence|state|loop|client|standing)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="groups">
-      <allow pkg="io.muster.node.(env|peer|call|storage|divergence|standing|state|membership|loop|client|groups)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|storage|divergence|standing|state|membership|loop|client|groups)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="resync">
-      <allow pkg="io.muster.node.(env|peer|call|snapshots|divergence|standing|groups|resync)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|snapshots|divergence|standing|groups|resync)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="remote">
-      <allow pkg="io.muster.node.(env|call|standing|state|loop|client|groups|remote)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|call|standing|state|loop|client|groups|remote)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="turns">
-      <allow pkg="io.muster.node.(env|peer|standing|state|client|groups|remote|turns)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|standing|state|client|groups|remote|turns)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="release">
-      <allow pkg="io.muster.node.(env|peer|call|storage|divergence|standing|state|loop|client|groups|resync|remote|release)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|storage|divergence|standing|state|loop|client|groups|resync|remote|release)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="history">
-      <allow pkg="io.muster.node.(env|call|storage|divergence|state|groups|release|history)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|call|storage|divergence|state|groups|release|history)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="voiding">
-      <allow pkg="io.muster.node.(env|peer|call|divergence|standing|state|loop|groups|resync|voiding)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|divergence|standing|state|loop|groups|resync|voiding)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="admin">
@@ -278,7 +296,7 @@
       </subpackage>
     </subpackage>
     <subpackage name="bootstrap">
-      <allow pkg="io.muster.node.(env|peer|storage|bootstrap)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|storage|bootstrap)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
   </subpackage>
@@ -327,6 +345,7 @@
     <allow pkg="com.google.protobuf"/>
     <allow pkg="io.muster" exact-match="true"/>
     <disallow pkg="io.muster.service.workflow.internal.journal"/>
+    <allow class="io.muster.status.CopyPause"/>
     <allow pkg="io.muster.(codec|temporal\.spi|service\.(internal|workflow))" regex="true"/>
   </subpackage>
 
@@ -369,6 +388,12 @@
       <subpackage name="validation">
         <allow pkg="io.muster.cdi.extension.(model|validation)" regex="true"/>
         <disallow pkg="io.muster.cdi.extension"/>
+        <subpackage name="flow">
+          <disallow pkg="io.muster.cdi.extension.validation.(declarations|checks)" regex="true"/>
+        </subpackage>
+        <subpackage name="declarations">
+          <disallow pkg="io.muster.cdi.extension.validation.checks"/>
+        </subpackage>
       </subpackage>
       <subpackage name="replica">
         <allow pkg="io.muster.cdi.extension.(model|validation|replica)" regex="true"/>

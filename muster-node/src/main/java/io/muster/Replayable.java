@@ -1,7 +1,7 @@
 package io.muster;
 
-import io.muster.platform.ReplayScope;
 import io.muster.platform.ThreadClock;
+import io.muster.scope.ReplayScope;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;

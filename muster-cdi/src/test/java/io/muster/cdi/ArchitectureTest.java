@@ -58,6 +58,7 @@ class ArchitectureTest {
                             && !isApi(type)
                             && !isPortOfStorage(type)
                             && !within(type, "io.muster.codes")
+                            && !within(type, "io.muster.scope")
                             && !within(type, "io.muster.platform")));
 
     /** The released classes that are exempt are explained in {@code import-control.xml}. */

@@ -11,7 +11,7 @@ import io.muster.cdi.extension.replica.CommandTable;
 import io.muster.cdi.extension.replica.EventQueue;
 import io.muster.cdi.extension.replica.InjectionTargets;
 import io.muster.cdi.extension.replica.ReplicaInstances;
-import io.muster.cdi.extension.validation.DeploymentReader;
+import io.muster.cdi.extension.validation.declarations.DeploymentReader;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import jakarta.enterprise.inject.spi.AnnotatedType;

@@ -16,7 +16,7 @@ import io.muster.cdi.Container;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.BeanMethod.ReadMethod;
 import io.muster.cdi.extension.model.Problems;
-import io.muster.cdi.extension.validation.DeploymentReader;
+import io.muster.cdi.extension.validation.declarations.DeploymentReader;
 import io.muster.codec.Codecs;
 import io.muster.codec.ResultForm;
 import io.muster.codec.TypeCodec;

@@ -3,7 +3,7 @@ package io.muster.lite;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.Opcodes;
-import io.muster.cdi.extension.validation.CallLists;
+import io.muster.cdi.extension.validation.flow.CallLists;
 import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;

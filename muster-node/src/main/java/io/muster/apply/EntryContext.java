@@ -3,7 +3,7 @@ package io.muster.apply;
 import io.muster.ApplyContext;
 import io.muster.CommandId;
 import io.muster.platform.KeyedRandom;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

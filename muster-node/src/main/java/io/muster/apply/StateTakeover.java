@@ -1,8 +1,6 @@
 package io.muster.apply;
 
 import io.muster.codec.state.Precopy;
-import io.muster.platform.ProbeScope;
-import io.muster.platform.ReplayScope;
 import io.muster.raft.Payload;
 import io.muster.release.ApplicationCode;
 import io.muster.release.ChunkBuffer;
@@ -10,6 +8,8 @@ import io.muster.release.FirstState;
 import io.muster.release.LocalRelease;
 import io.muster.release.Switch;
 import io.muster.release.Trial;
+import io.muster.scope.ProbeScope;
+import io.muster.scope.ReplayScope;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,7 +6,7 @@ import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.CodecProblem;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.lang.reflect.Constructor;
 import java.time.DateTimeException;
 import java.util.ArrayDeque;

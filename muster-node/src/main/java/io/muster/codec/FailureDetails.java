@@ -6,7 +6,7 @@ import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;

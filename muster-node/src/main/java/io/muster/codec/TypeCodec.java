@@ -19,7 +19,7 @@ import io.muster.codec.shape.SharedValues;
 import io.muster.codec.shape.Tracker;
 import io.muster.codec.type.Losses;
 import io.muster.codec.type.Resolved;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.HashSet;

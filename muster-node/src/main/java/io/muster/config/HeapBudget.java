@@ -2,6 +2,7 @@ package io.muster.config;
 
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.scope.AcceptedWork;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

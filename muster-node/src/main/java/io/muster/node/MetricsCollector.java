@@ -3,11 +3,11 @@ package io.muster.node;
 import io.muster.Administration.ReleaseStatus;
 import io.muster.ClusterStatus;
 import io.muster.apply.IdempotencyKeys;
+import io.muster.apply.KeyBudget;
 import io.muster.log.LogStats;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.divergence.DiscardedValues;
 import io.muster.node.divergence.DivergenceDetector;
-import io.muster.node.env.KeyBudget;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.ClockGuard;
 import io.muster.node.peer.FailureDetector;
@@ -58,7 +58,7 @@ final class MetricsCollector {
         long now = parts.environment().nanoTime();
         return parts.groups().values().stream()
                 .map(group -> parts.view()
-                        .glance(group.handle().name(), group.driver().snapshot(), group.state(), now))
+                        .glance(group.handle().name(), group.driver().published(), group.state(), now))
                 .mapToLong(ClusterStatus::failuresTolerated)
                 .min()
                 .orElse(0);
@@ -101,10 +101,10 @@ final class MetricsCollector {
 
     private void add(SortedMap<String, Long> values, String name, LocalGroup localGroup) {
         String label = "{group=\"" + name + "\"}";
-        var status = localGroup.driver().snapshot().status();
+        var status = localGroup.driver().published().status();
         long leads = parts.view()
                                 .leadingTerm(
-                                        localGroup.driver().snapshot(),
+                                        localGroup.driver().published(),
                                         parts.environment().nanoTime())
                         > 0
                 ? 1

@@ -20,9 +20,6 @@ import io.muster.node.backup.WritePauses;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.divergence.DivergenceDetector;
-import io.muster.node.env.NodeHealth;
-import io.muster.node.env.NodeLogger;
-import io.muster.node.env.NodeThreads;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.ShardDirectory;
 import io.muster.node.loop.NodeLoop;
@@ -35,6 +32,9 @@ import io.muster.node.shutdown.EarlySnapshots;
 import io.muster.node.shutdown.QuorumHold;
 import io.muster.node.shutdown.StoppingPeers;
 import io.muster.node.state.Applier;
+import io.muster.node.telemetry.NodeHealth;
+import io.muster.node.telemetry.NodeLogger;
+import io.muster.node.threads.NodeThreads;
 import io.muster.raft.Membership;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
@@ -135,7 +135,7 @@ final class NodeRuntime implements RunningNode {
         return parts.view()
                 .status(
                         group,
-                        localGroup.driver().snapshot(),
+                        localGroup.driver().published(),
                         localGroup.state(),
                         parts.environment().nanoTime());
     }
@@ -146,7 +146,7 @@ final class NodeRuntime implements RunningNode {
         return parts.view()
                 .glance(
                         group,
-                        localGroup.driver().snapshot(),
+                        localGroup.driver().published(),
                         localGroup.state(),
                         parts.environment().nanoTime());
     }
@@ -155,7 +155,7 @@ final class NodeRuntime implements RunningNode {
     public long leadingTerm(String group) {
         return parts.view()
                 .leadingTerm(
-                        localGroup(group).driver().snapshot(),
+                        localGroup(group).driver().published(),
                         parts.environment().nanoTime());
     }
 
@@ -248,7 +248,7 @@ final class NodeRuntime implements RunningNode {
 
     private void publishStopping() {
         parts.groups().forEach((name, localGroup) -> {
-            long term = localGroup.driver().snapshot().status().term();
+            long term = localGroup.driver().published().status().term();
             parts.events()
                     .publish(new ClusterEvent.NodeNotReady(
                             name, term, id(), NodeCodes.NOT_READY + " this node is stopping"));
@@ -283,7 +283,7 @@ final class NodeRuntime implements RunningNode {
 
     /** Returns whether the group has another reachable voter that is not stopping, and so could become leader. */
     private boolean hasSuccessor(LocalGroup localGroup) {
-        PublishedStatus seen = localGroup.driver().snapshot();
+        PublishedStatus seen = localGroup.driver().published();
         Membership members = seen.status().membership();
         return !parts.isAbandoned(localGroup)
                 && members.members().stream()
@@ -320,7 +320,7 @@ final class NodeRuntime implements RunningNode {
     }
 
     private static Status status(LocalGroup localGroup) {
-        return localGroup.driver().snapshot().status();
+        return localGroup.driver().published().status();
     }
 
     private void await(BooleanSupplier busy, long until) {
@@ -329,7 +329,7 @@ final class NodeRuntime implements RunningNode {
 
     private boolean busy() {
         for (LocalGroup localGroup : parts.groups().values()) {
-            if (localGroup.driver().snapshot().proposals() > 0 && !parts.isAbandoned(localGroup)) {
+            if (localGroup.driver().published().proposals() > 0 && !parts.isAbandoned(localGroup)) {
                 return true;
             }
         }

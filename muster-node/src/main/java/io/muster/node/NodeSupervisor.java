@@ -10,12 +10,9 @@ import io.muster.config.ClusterKeys;
 import io.muster.discovery.Discovery;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.client.Readiness;
+import io.muster.node.clock.TickClock;
 import io.muster.node.components.NodeComponents;
-import io.muster.node.env.EventHub;
-import io.muster.node.env.LogSpace;
-import io.muster.node.env.NodeHealth;
-import io.muster.node.env.NodeLogger;
-import io.muster.node.env.TickClock;
+import io.muster.node.events.EventHub;
 import io.muster.node.groups.ClientDirectory;
 import io.muster.node.groups.GroupReconciler;
 import io.muster.node.groups.LocalGroup;
@@ -30,6 +27,9 @@ import io.muster.node.peer.MemberLabels;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.PeerAdmission;
 import io.muster.node.state.ApplyGate;
+import io.muster.node.telemetry.LogSpace;
+import io.muster.node.telemetry.NodeHealth;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Input;
 import io.muster.raft.InvariantViolation;
 import io.muster.transport.PeerAddress;
@@ -159,7 +159,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
                 .follow(all.groups().values().stream()
                         .map(localGroup -> config.client()
                                 ? localGroup.driver().placement().report().members()
-                                : localGroup.driver().snapshot().status().membership())
+                                : localGroup.driver().published().status().membership())
                         .toList());
         addresses.follow(now + 2 * config.timing().electionTimeout().toNanos());
         failureDetector.follow(all.knownMembers().members().keySet(), this);
@@ -278,7 +278,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
                 parts.staticGroups().forEach(status -> leaders.add(status.leader()));
                 if (config.client()) {
                     for (LocalGroup group : parts.groups().values()) {
-                        boolean led = parts.view().quorum(group.driver().snapshot(), now);
+                        boolean led = parts.view().quorum(group.driver().published(), now);
                         leaders.add(led ? group.driver().placement().report().leader() : 0);
                     }
                 }
@@ -315,7 +315,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         }
         parts.repairs().check(localGroup);
         localGroup.driver().checkStanding();
-        PublishedStatus seen = localGroup.driver().snapshot();
+        PublishedStatus seen = localGroup.driver().published();
         if (health.logSpace() == LogSpace.NONE) {
             localGroup.driver().coordinator().placement().stepAside(seen.status());
         }
@@ -380,7 +380,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         admission.shut(health::refusal);
         parts.threads().stop();
         parts.groups().forEach((name, localGroup) -> {
-            publishFailure(part, name, localGroup.driver().snapshot(), text);
+            publishFailure(part, name, localGroup.driver().published(), text);
             localGroup.watches().close(health.refusal(null));
         });
     }

@@ -2,7 +2,7 @@ package io.muster.node;
 
 import io.muster.ClusterStatus;
 import io.muster.DeploymentRejectedException;
-import io.muster.node.env.NodeEnvironment;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.spi.RunningNode;
 import java.time.Duration;
 import java.util.Collection;

@@ -12,7 +12,7 @@ import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.state.LiveState;
 import io.muster.codec.state.ObjectState;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.io.OutputStream;
 import java.util.HexFormat;
 import java.util.LinkedList;

@@ -18,7 +18,7 @@ import io.muster.codec.ResultForm;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.UnknownFailure;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.muster.node.env.KeyBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.WriteOptions;
-import io.muster.node.env.NodeEnvironment;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.Journal;
 import io.muster.node.storage.InitialVoters;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
 import io.muster.testing.scale.ScaledTimeout;

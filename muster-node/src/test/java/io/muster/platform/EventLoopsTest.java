@@ -2,8 +2,8 @@ package io.muster.platform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.node.env.NodeEnvironment;
 import io.muster.node.fixture.LogLines;
+import io.muster.node.threads.NodeEnvironment;
 import org.junit.jupiter.api.Test;
 
 class EventLoopsTest {

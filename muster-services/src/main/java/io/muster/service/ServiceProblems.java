@@ -1,7 +1,6 @@
 package io.muster.service;
 
 import io.muster.MusterNode;
-import io.muster.config.CopyPause;
 import io.muster.service.backup.internal.BackupSchedule;
 import io.muster.service.internal.builds.Builds;
 import io.muster.service.internal.problems.Findings;
@@ -10,6 +9,7 @@ import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.schedule.TaskStatus;
+import io.muster.status.CopyPause;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import io.muster.cdi.extension.replica.CommandTable;
 import io.muster.cdi.extension.replica.EventQueue;
 import io.muster.cdi.extension.replica.ReplicaInstances;
 import io.muster.cdi.extension.routing.CallRouter;
-import io.muster.cdi.extension.validation.Containment;
+import io.muster.cdi.extension.validation.checks.Containment;
 import io.muster.inspect.History;
 import io.muster.spi.CommandHandler;
 import jakarta.enterprise.inject.spi.BeanManager;

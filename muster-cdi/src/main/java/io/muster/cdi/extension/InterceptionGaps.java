@@ -5,7 +5,7 @@ import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.ClassProxy;
 import io.muster.cdi.extension.model.Overrides;
 import io.muster.cdi.extension.model.Problems;
-import io.muster.cdi.extension.validation.MethodTable;
+import io.muster.cdi.extension.validation.flow.CallChain;
 import io.muster.codes.DeploymentErrors;
 import jakarta.enterprise.inject.CreationException;
 import jakarta.interceptor.InvocationContext;
@@ -65,7 +65,7 @@ public final class InterceptionGaps {
             Method method = overrides.implementation(gap);
             problems.error(
                     DeploymentErrors.UNROUTED_CALL,
-                    bean.getSimpleName() + "." + MethodTable.id(method, method.getParameterCount()),
+                    bean.getSimpleName() + "." + CallChain.id(method, method.getParameterCount()),
                     "is not intercepted by this container, so it would run on one node only. "
                             + (method.getDeclaringClass() == bean
                                     ? "Remove the annotation that exempts it from interceptors"

@@ -2,7 +2,7 @@ package io.muster.cdi.extension;
 
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
-import io.muster.cdi.extension.validation.MethodTable;
+import io.muster.cdi.extension.validation.flow.CallChain;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
 import jakarta.enterprise.inject.Any;
@@ -54,7 +54,7 @@ final class InterceptorCheck {
         for (AnnotatedMethod<?> method : type.getMethods()) {
             Method member = method.getJavaMember();
             if (bean.routes(member)) {
-                String name = MethodTable.id(member, member.getParameterCount());
+                String name = CallChain.id(member, member.getParameterCount());
                 Map<Class<? extends Annotation>, Annotation> bindings = bindings(type, method);
                 behindRouter(bindings).forEach(found -> behind.computeIfAbsent(found, key -> new TreeSet<>())
                         .add(name));

@@ -15,7 +15,7 @@ import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.replica.InjectionTargets;
 import io.muster.cdi.extension.routing.CallerContext;
 import io.muster.cdi.extension.routing.CallerSessions;
-import io.muster.cdi.extension.validation.DeploymentReader;
+import io.muster.cdi.extension.validation.declarations.DeploymentReader;
 import io.muster.cdi.guard.MissingExtensionInterceptor;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -3,7 +3,7 @@ package io.muster.cdi.result;
 import io.muster.bytecode.Classes;
 import io.muster.codec.ResultForm;
 import io.muster.codec.type.Resolved;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.muster.DataDirectory;
 import io.muster.MusterConfig;
 import io.muster.StateMachine;
 import io.muster.node.RuntimeFactory;
-import io.muster.node.env.NodeEnvironment;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
 import io.muster.spi.RunningNode;

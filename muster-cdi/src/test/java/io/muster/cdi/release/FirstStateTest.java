@@ -9,7 +9,7 @@ import io.muster.cdi.Migrate;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Warnings;
 import io.muster.cdi.Write;
-import io.muster.platform.ProbeScope;
+import io.muster.scope.ProbeScope;
 import io.muster.testing.Sim;
 import jakarta.annotation.PostConstruct;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.muster.MusterNode;
 import io.muster.StateMachine;
 import io.muster.apply.TypedStateMachine;
 import io.muster.codec.StateFindings;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.read.ReadOptions;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.replica.BeanCode;
-import io.muster.cdi.extension.validation.DeploymentReader;
+import io.muster.cdi.extension.validation.declarations.DeploymentReader;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.io.IOException;

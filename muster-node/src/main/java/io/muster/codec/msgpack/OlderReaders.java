@@ -1,6 +1,6 @@
 package io.muster.codec.msgpack;
 
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import io.muster.spi.StateWriter;
 import org.jspecify.annotations.Nullable;
 

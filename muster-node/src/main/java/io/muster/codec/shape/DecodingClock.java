@@ -3,7 +3,7 @@ package io.muster.codec.shape;
 import io.muster.Replayable;
 import io.muster.codec.type.Containers;
 import io.muster.codec.type.MemberAccess;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;

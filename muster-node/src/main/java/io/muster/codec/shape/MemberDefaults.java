@@ -8,7 +8,7 @@ import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Losses;
 import io.muster.codec.type.MemberAccess;
-import io.muster.platform.ProbeScope;
+import io.muster.scope.ProbeScope;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.invoke.MethodHandle;

@@ -4,7 +4,7 @@ import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Resolved;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.HashSet;

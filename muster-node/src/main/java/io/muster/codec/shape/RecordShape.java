@@ -7,7 +7,7 @@ import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Added;
 import io.muster.codec.type.MemberAccess;
 import io.muster.codec.type.RemovedMembers;
-import io.muster.platform.ProbeScope;
+import io.muster.scope.ProbeScope;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;

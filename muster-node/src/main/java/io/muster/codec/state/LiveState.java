@@ -10,7 +10,7 @@ import io.muster.codec.shape.Subclasses;
 import io.muster.codec.shape.Tracker;
 import io.muster.codec.type.Losses;
 import io.muster.codec.type.RemovedMembers;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.BitSet;

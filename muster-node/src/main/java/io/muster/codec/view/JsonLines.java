@@ -5,7 +5,7 @@ import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.type.Losses;
 import io.muster.json.JsonText;
-import io.muster.platform.ProbeScope;
+import io.muster.scope.ProbeScope;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.HashMap;

@@ -168,7 +168,7 @@ final class GroupRegistrar {
         Map<Long, Long> all = new TreeMap<>();
         for (LocalGroup localGroup : table.staticGroups().values()) {
             for (Membership.Member each :
-                    localGroup.driver().snapshot().status().committed().members()) {
+                    localGroup.driver().published().status().committed().members()) {
                 long data = MemberInfo.of(each).directoryId();
                 if (data != 0) {
                     all.put(each.key(), data);

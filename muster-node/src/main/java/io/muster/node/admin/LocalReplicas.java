@@ -37,7 +37,7 @@ final class LocalReplicas implements ReplicaAccess {
         return parts.view()
                 .status(
                         name,
-                        group.driver().snapshot(),
+                        group.driver().published(),
                         group.state(),
                         digest,
                         parts.environment().nanoTime());

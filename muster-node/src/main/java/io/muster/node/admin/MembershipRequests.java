@@ -12,11 +12,11 @@ import io.muster.node.call.CallFuture;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
-import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.peer.MemberInfo;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Membership;
 import io.muster.raft.Membership.Standing;
 import io.muster.raft.Status;
@@ -156,7 +156,7 @@ public final class MembershipRequests {
 
     private static boolean votes(LocalGroup localGroup, String id) {
         Membership.Member member =
-                localGroup.driver().snapshot().status().membership().member(NodeKey.of(id));
+                localGroup.driver().published().status().membership().member(NodeKey.of(id));
         return member != null && member.standing() == Standing.VOTER;
     }
 
@@ -176,7 +176,7 @@ public final class MembershipRequests {
             mover.transfer(localGroup, 0, timeout);
             return;
         }
-        long present = localGroup.driver().snapshot().status().leader();
+        long present = localGroup.driver().published().status().leader();
         Predicate<Status> another = seen -> seen.leader() != 0 && seen.leader() != present;
         repeatUntil(localGroup, AdminRequest.leader(0), another, deadline(timeout), false);
     }
@@ -293,7 +293,7 @@ public final class MembershipRequests {
     }
 
     private boolean hasLeft(LocalGroup localGroup) {
-        Membership members = localGroup.driver().snapshot().status().committed();
+        Membership members = localGroup.driver().published().status().committed();
         return !members.members().isEmpty()
                 && members.member(NodeKey.of(parts.config().node().id())) == null;
     }
@@ -322,7 +322,7 @@ public final class MembershipRequests {
                 MembershipException.Reason.UNFINISHED,
                 "the change may have begun and has not completed; the members are "
                         + MemberInfo.names(
-                                localGroup.driver().snapshot().status().membership())
+                                localGroup.driver().published().status().membership())
                         + "; repeat the call to complete it"
                         + (refusal == null ? "" : ". The last answer was: " + refusal.getMessage()));
     }

@@ -3,8 +3,8 @@ package io.muster.node.admin;
 import io.muster.ClusterEvent;
 import io.muster.codes.NodeCodes;
 import io.muster.node.components.NodeComponents;
-import io.muster.node.env.StorageObserver;
 import io.muster.node.groups.LocalGroup;
+import io.muster.node.telemetry.StorageObserver;
 import java.util.Map;
 import java.util.function.BiFunction;
 

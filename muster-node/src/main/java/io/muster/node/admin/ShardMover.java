@@ -53,7 +53,7 @@ public final class ShardMover {
                 .commonGroups()
                 .getFirst()
                 .driver()
-                .snapshot()
+                .published()
                 .status()
                 .membership();
     }
@@ -162,7 +162,7 @@ public final class ShardMover {
     private List<Member> members() {
         LocalGroup common = parts.table().commonGroups().getFirst();
         return parts.view()
-                .glance(common.handle().name(), common.driver().snapshot(), common.state(), now())
+                .glance(common.handle().name(), common.driver().published(), common.state(), now())
                 .members();
     }
 
@@ -216,7 +216,7 @@ public final class ShardMover {
      * Returns whether a shard has no leader with a quorum. Its last report may still name a leader that has lost it.
      */
     private boolean lacksQuorum(String name, LocalGroup shard) {
-        ClusterStatus seen = parts.view().glance(name, shard.driver().snapshot(), shard.state(), now());
+        ClusterStatus seen = parts.view().glance(name, shard.driver().published(), shard.state(), now());
         return seen.leaderId() == null || seen.inMinority();
     }
 

@@ -10,8 +10,8 @@ import io.muster.Requests;
 import io.muster.codes.NodeCodes;
 import io.muster.config.PermanentMembers;
 import io.muster.node.components.NodeComponents;
-import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -72,7 +72,7 @@ public final class TemporaryMembers {
         if (PermanentMembers.of(parts.config()).excludes(id)
                 && parts.view()
                         .reached(
-                                parts.table().commonGroups().getFirst().driver().snapshot(), NodeKey.of(id))) {
+                                parts.table().commonGroups().getFirst().driver().published(), NodeKey.of(id))) {
             throw new MembershipException(
                     MembershipException.Reason.IMPOSSIBLE,
                     NodeCodes.TEMPORARY_MEMBER_RUNS + " node '" + id
@@ -111,11 +111,11 @@ public final class TemporaryMembers {
             return Optional.empty();
         }
         List<LocalGroup> groups = parts.table().commonGroups();
-        boolean leads = parts.view().leadingTerm(groups.getFirst().driver().snapshot(), host.nanoTime()) > 0;
+        boolean leads = parts.view().leadingTerm(groups.getFirst().driver().published(), host.nanoTime()) > 0;
         // Search all groups, because an interrupted removal may have left the member in only some. Followers time the
         // silence too, so that a new leader does not restart the wait.
         long now = host.nanoTime();
-        quorumAt = parts.view().quorum(groups.getFirst().driver().snapshot(), now) ? now : quorumAt;
+        quorumAt = parts.view().quorum(groups.getFirst().driver().published(), now) ? now : quorumAt;
         List<String> silent = now - quorumAt > LEADERLESS_TIMEOUTS * election.toNanos()
                 ? List.of()
                 : groups.stream()
@@ -143,7 +143,7 @@ public final class TemporaryMembers {
     }
 
     private ClusterStatus glance(LocalGroup group) {
-        return parts.view().glance(group.handle().name(), group.driver().snapshot(), group.state(), host.nanoTime());
+        return parts.view().glance(group.handle().name(), group.driver().published(), group.state(), host.nanoTime());
     }
 
     /** Asks a permanent member to remove this stopping node, if it is temporary. Returns whether it has left. */
@@ -159,7 +159,7 @@ public final class TemporaryMembers {
         boolean interrupted = Thread.interrupted();
         for (int attempt = 0; isListed(self); attempt++) {
             long now = host.nanoTime();
-            boolean quorum = parts.view().quorum(first.driver().snapshot(), now);
+            boolean quorum = parts.view().quorum(first.driver().published(), now);
             reachedAt = quorum ? now : reachedAt;
             if (deadline - now <= 0 || now - reachedAt > LEADERLESS_TIMEOUTS * election.toNanos()) {
                 LOG.log(

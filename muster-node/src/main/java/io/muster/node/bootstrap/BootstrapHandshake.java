@@ -1,8 +1,8 @@
 package io.muster.node.bootstrap;
 
 import io.muster.MusterConfig;
-import io.muster.node.env.NodeEnvironment;
 import io.muster.node.peer.RecentRejections;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.HandshakePolicy;
 import io.muster.transport.PeerAddress;

@@ -1,7 +1,7 @@
 package io.muster.node.bootstrap;
 
 import io.muster.MusterConfig;
-import io.muster.node.env.NodeEnvironment;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.NioTransport;
 import io.muster.transport.PeerAddress;

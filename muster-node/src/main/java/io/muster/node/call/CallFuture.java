@@ -1,7 +1,7 @@
 package io.muster.node.call;
 
-import io.muster.node.env.NodeEnvironment;
-import io.muster.node.env.SystemThreads;
+import io.muster.node.threads.NodeEnvironment;
+import io.muster.node.threads.SystemThreads;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.muster.node.call;
 
 import io.muster.ReentrantCallException;
-import io.muster.node.env.NodeEnvironment;
+import io.muster.node.threads.NodeEnvironment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

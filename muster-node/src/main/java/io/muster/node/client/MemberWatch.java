@@ -2,7 +2,7 @@ package io.muster.node.client;
 
 import io.muster.Member;
 import io.muster.node.call.CallFuture;
-import io.muster.node.env.NodeEnvironment;
+import io.muster.node.threads.NodeEnvironment;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntPredicate;

@@ -1,9 +1,9 @@
 package io.muster.node.client;
 
 import io.muster.Member;
-import io.muster.node.env.NodeEnvironment;
 import io.muster.node.loop.GroupDriver;
 import io.muster.node.state.GroupStateMachine;
+import io.muster.node.threads.NodeEnvironment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,32 +13,32 @@ public record RunningGroupView(
         implements GroupView {
     @Override
     public @Nullable String leader() {
-        return view.leader(driver.snapshot(), environment.nanoTime());
+        return view.leader(driver.published(), environment.nanoTime());
     }
 
     @Override
     public long leadingTerm() {
-        return view.leadingTerm(driver.snapshot(), environment.nanoTime());
+        return view.leadingTerm(driver.published(), environment.nanoTime());
     }
 
     @Override
     public @Nullable String reason() {
-        return view.reason(driver.snapshot(), state, environment.nanoTime());
+        return view.reason(driver.published(), state, environment.nanoTime());
     }
 
     @Override
     public boolean reached(long member) {
-        return view.reached(driver.snapshot(), member);
+        return view.reached(driver.published(), member);
     }
 
     @Override
     public List<Member> members() {
-        return view.inContact(driver.snapshot(), environment.nanoTime());
+        return view.inContact(driver.published(), environment.nanoTime());
     }
 
     @Override
     public long committed() {
-        return Math.max(driver.snapshot().status().commit(), state.applied());
+        return Math.max(driver.published().status().commit(), state.applied());
     }
 
     @Override

@@ -8,11 +8,7 @@ import io.muster.log.LogStore;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.client.StatusView;
 import io.muster.node.divergence.BuildsFile;
-import io.muster.node.env.EventHub;
-import io.muster.node.env.NodeEnvironment;
-import io.muster.node.env.NodeHealth;
-import io.muster.node.env.NodeMetrics;
-import io.muster.node.env.NodeThreads;
+import io.muster.node.events.EventHub;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.KnownMembers;
@@ -21,6 +17,10 @@ import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.node.release.Releases;
 import io.muster.node.resync.Repairs;
 import io.muster.node.resync.StateAdoption;
+import io.muster.node.telemetry.NodeHealth;
+import io.muster.node.telemetry.NodeMetrics;
+import io.muster.node.threads.NodeEnvironment;
+import io.muster.node.threads.NodeThreads;
 import io.muster.node.voiding.FailedWrites;
 import io.muster.raft.Status;
 import io.muster.snapshot.SnapshotStore;
@@ -75,7 +75,7 @@ public record NodeComponents(
     }
 
     public boolean isAbandoned(LocalGroup group) {
-        return view.isAbandoned(group.driver().snapshot());
+        return view.isAbandoned(group.driver().published());
     }
 
     /** Returns the last published status of each group. */
@@ -86,7 +86,7 @@ public record NodeComponents(
     /** Returns the statuses of the groups that are declared at startup and have a replica on every member. */
     public List<Status> staticGroups() {
         return table.commonGroups().stream()
-                .map(localGroup -> localGroup.driver().snapshot().status())
+                .map(localGroup -> localGroup.driver().published().status())
                 .toList();
     }
 
@@ -97,7 +97,7 @@ public record NodeComponents(
     public List<Status> unplaced() {
         return table.all().values().stream()
                 .filter(localGroup -> !localGroup.driver().placement().placed())
-                .map(localGroup -> localGroup.driver().snapshot().status())
+                .map(localGroup -> localGroup.driver().published().status())
                 .toList();
     }
 
@@ -109,7 +109,7 @@ public record NodeComponents(
         table.staticGroups().values().stream()
                 .map(localGroup -> localGroup
                         .driver()
-                        .snapshot()
+                        .published()
                         .status()
                         .membership()
                         .electorate()
@@ -121,7 +121,7 @@ public record NodeComponents(
 
     private static List<Status> statuses(Map<String, LocalGroup> groups) {
         return groups.values().stream()
-                .map(localGroup -> localGroup.driver().snapshot().status())
+                .map(localGroup -> localGroup.driver().published().status())
                 .toList();
     }
 

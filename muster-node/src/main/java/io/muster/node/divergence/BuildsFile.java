@@ -6,7 +6,7 @@ import io.muster.codec.msgpack.Unpacker;
 import io.muster.codes.NodeCodes;
 import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

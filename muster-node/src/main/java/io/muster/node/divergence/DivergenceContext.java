@@ -1,8 +1,8 @@
 package io.muster.node.divergence;
 
 import io.muster.MusterConfig;
-import io.muster.node.env.EventHub;
-import io.muster.node.env.NodeMetrics;
+import io.muster.node.events.EventHub;
+import io.muster.node.telemetry.NodeMetrics;
 import io.muster.raft.Payload;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;

@@ -3,7 +3,7 @@ package io.muster.node.divergence;
 import io.muster.codec.StateFindings;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codes.NodeCodes;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.muster.node.divergence;
 
 import io.muster.codec.StateFindings;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Payload;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,11 +4,11 @@ import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.duty.ConfinedTo;
-import io.muster.node.env.NodeLogger;
 import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.state.StateCopies;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.EntryId;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
@@ -72,7 +72,7 @@ public final class ClientDirectory {
         Map<Integer, Led> led = new TreeMap<>();
         boolean due = now - sendAt >= 0;
         for (LocalGroup group : groups.values()) {
-            PublishedStatus seen = group.driver().snapshot();
+            PublishedStatus seen = group.driver().published();
             if (node.view().leadingTerm(seen, now) > 0) {
                 LeaderReport report = LeaderReport.of(seen.status());
                 Led last = sent.get(group.driver().id());

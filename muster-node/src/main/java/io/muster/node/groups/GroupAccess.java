@@ -102,7 +102,7 @@ public class GroupAccess {
      * Returns the node keys of the other reachable members that keep state and whose standing matches, leader first.
      */
     public List<Long> peers(Predicate<ReplicaStanding> standing) {
-        PublishedStatus seen = local.driver().snapshot();
+        PublishedStatus seen = local.driver().published();
         long leader =
                 seen.remote() == null ? seen.status().leader() : seen.remote().leader();
         return seen.members().members().stream()
@@ -115,7 +115,7 @@ public class GroupAccess {
 
     /** Returns the node ids for the given node keys, omitting nodes that are not members. */
     public List<String> names(List<Long> keys) {
-        Membership members = local.driver().snapshot().members();
+        Membership members = local.driver().published().members();
         return keys.stream()
                 .map(members::member)
                 .filter(Objects::nonNull)

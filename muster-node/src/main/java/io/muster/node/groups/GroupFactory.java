@@ -15,15 +15,12 @@ import io.muster.node.client.GroupReads;
 import io.muster.node.client.RunningGroupView;
 import io.muster.node.client.StatusView;
 import io.muster.node.client.Watches;
+import io.muster.node.clock.TickClock;
 import io.muster.node.divergence.BuildsFile;
 import io.muster.node.divergence.DiscardedValues;
 import io.muster.node.divergence.DivergenceContext;
 import io.muster.node.divergence.ReplicaBuilds;
-import io.muster.node.env.EventHub;
-import io.muster.node.env.NodeEnvironment;
-import io.muster.node.env.NodeHealth;
-import io.muster.node.env.NodeHost;
-import io.muster.node.env.TickClock;
+import io.muster.node.events.EventHub;
 import io.muster.node.loop.GroupContext;
 import io.muster.node.loop.GroupDriver;
 import io.muster.node.loop.NodeLoop;
@@ -35,6 +32,8 @@ import io.muster.node.state.ReleasedState;
 import io.muster.node.state.WitnessState;
 import io.muster.node.storage.GroupIds;
 import io.muster.node.storage.KeptSnapshots;
+import io.muster.node.telemetry.NodeHealth;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.EntryId;
 import io.muster.raft.Membership;
 import io.muster.raft.ReplicaConfig;
@@ -121,14 +120,14 @@ public record GroupFactory(
                     : driver.placement().notHere();
             return gone != null
                     ? gone
-                    : health.localReadRefusal(driver.snapshot().recovered());
+                    : health.localReadRefusal(driver.published().recovered());
         });
         var replica = new GroupHandle.LocalReplica(driver.proposals(), driver.placement()::holds, () -> {
             GroupException gone = lifetime.gone(null);
             if (gone != null) {
                 throw gone;
             }
-            return view.status(name, driver.snapshot(), state, environment.nanoTime());
+            return view.status(name, driver.published(), state, environment.nanoTime());
         });
         GroupHandle handle = new GroupHandle(groupContext, handler, admission, loop.requests(), reads, replica, host);
         waiting.setView(new RunningGroupView(driver, state, view, environment));
@@ -196,7 +195,7 @@ public record GroupFactory(
                 environment::stopwatch,
                 () -> {
                     GroupDriver made = driver.get();
-                    return made == null ? 0 : made.snapshot().status().leader();
+                    return made == null ? 0 : made.published().status().leader();
                 },
                 history(id, handler, restored),
                 ApplicationBuild.of(handler) == null ? null : new DiscardedValues(name, id, kept),

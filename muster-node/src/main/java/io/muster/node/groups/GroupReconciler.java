@@ -6,9 +6,7 @@ import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.client.Watches;
-import io.muster.node.env.NodeLogger;
-import io.muster.node.env.SystemThreads;
-import io.muster.node.env.TickClock;
+import io.muster.node.clock.TickClock;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.peer.MemberInfo;
@@ -16,6 +14,8 @@ import io.muster.node.state.ApplyTask;
 import io.muster.node.state.WitnessState;
 import io.muster.node.storage.LogTask;
 import io.muster.node.storage.NodeStorage;
+import io.muster.node.telemetry.NodeLogger;
+import io.muster.node.threads.SystemThreads;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
@@ -338,11 +338,11 @@ public final class GroupReconciler {
             // then.
             watches.close(factory.health().refusal(null));
         }
-        Status status = localGroup.driver().snapshot().status();
+        Status status = localGroup.driver().published().status();
         // A new member has no configuration yet, and peer events are not repeated, so it uses the catalog's members.
         PublishedStatus known = status.membership().members().isEmpty()
-                ? catalogGroup.driver().snapshot()
-                : localGroup.driver().snapshot();
+                ? catalogGroup.driver().published()
+                : localGroup.driver().published();
         for (Membership.Member member : known.status().membership().members()) {
             if (factory.node().connected(member.key())) {
                 localGroup.driver().onPeerChange(new Input.PeerReachable(member.key()));
@@ -448,7 +448,7 @@ public final class GroupReconciler {
      * corrected only if its members also differed at the previous call of this method.
      */
     private void alignMembers() {
-        Status model = catalogGroup.driver().snapshot().status();
+        Status model = catalogGroup.driver().published().status();
         if (model.leader() == 0 || model.committed().electorate().joint()) {
             return;
         }
@@ -456,7 +456,7 @@ public final class GroupReconciler {
         for (CreatedGroup created : createdGroups.values()) {
             LocalGroup localGroup = created.localGroup;
             Status group =
-                    localGroup == null ? null : localGroup.driver().snapshot().status();
+                    localGroup == null ? null : localGroup.driver().published().status();
             if (localGroup == null
                     || group == null
                     || group.leader() != factory.node().self()) {

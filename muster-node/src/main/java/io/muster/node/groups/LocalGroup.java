@@ -19,7 +19,7 @@ public record LocalGroup(GroupDriver driver, GroupStateMachine state, GroupHandl
         implements LeaderBalancer.Movable {
     @Override
     public Status status() {
-        return driver.snapshot().status();
+        return driver.published().status();
     }
 
     @Override

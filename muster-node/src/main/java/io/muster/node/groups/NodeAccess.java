@@ -3,11 +3,11 @@ package io.muster.node.groups;
 import io.muster.ClusterStatus;
 import io.muster.Host;
 import io.muster.Requests;
-import io.muster.node.env.EventHub;
-import io.muster.node.env.NodeEnvironment;
-import io.muster.node.env.NodeHealth;
+import io.muster.node.events.EventHub;
 import io.muster.node.loop.NodeLoop;
 import io.muster.node.peer.NodePorts;
+import io.muster.node.telemetry.NodeHealth;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.snapshot.SnapshotStore;
 import java.util.function.Consumer;
 

@@ -3,14 +3,14 @@ package io.muster.node.groups;
 import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.duty.ConfinedTo;
-import io.muster.node.env.NodeLogger;
-import io.muster.node.env.SystemThreads;
 import io.muster.node.loop.GroupDriver;
 import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.storage.ReplicaFloors;
+import io.muster.node.telemetry.NodeLogger;
+import io.muster.node.threads.SystemThreads;
 import io.muster.raft.EntryId;
 import io.muster.raft.Input;
 import io.muster.raft.Membership;
@@ -148,7 +148,7 @@ public final class ShardDirectory {
     }
 
     private void reopened(LocalGroup shard) {
-        PublishedStatus members = cluster.driver().snapshot();
+        PublishedStatus members = cluster.driver().published();
         for (Membership.Member member : members.status().membership().members()) {
             if (node.view().reached(members, member.key())) {
                 shard.driver().onPeerChange(new Input.PeerSilent(member.key(), false));
@@ -169,7 +169,7 @@ public final class ShardDirectory {
         Map<Integer, LeaderReport> led = new TreeMap<>();
         boolean due = now - sendAt >= 0;
         for (LocalGroup shard : shards.values()) {
-            PublishedStatus seen = shard.driver().snapshot();
+            PublishedStatus seen = shard.driver().published();
             if (seen.leadingTerm() > 0) {
                 LeaderReport report = LeaderReport.of(seen.status());
                 led.put(shard.driver().id(), report);

@@ -2,7 +2,7 @@ package io.muster.node.history;
 
 import io.muster.ServiceException;
 import io.muster.inspect.History;
-import io.muster.node.env.NodeEnvironment;
+import io.muster.node.threads.NodeEnvironment;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

@@ -1,7 +1,7 @@
 package io.muster.node.loop;
 
 import io.muster.duty.ConfinedTo;
-import io.muster.node.env.NodeTelemetry;
+import io.muster.node.telemetry.NodeTelemetry;
 import io.muster.raft.Entry;
 import io.muster.spi.Tracer;
 import java.util.ArrayDeque;

@@ -112,7 +112,7 @@ public final class GroupDriver {
             coordinator.ignorePriority();
         }
         this.stateTraffic =
-                new StateTraffic(groupContext, outlets, () -> snapshot().status(), coordinator.placement());
+                new StateTraffic(groupContext, outlets, () -> published().status(), coordinator.placement());
         SessionOpener sessionOpener =
                 groupContext.sessionOpener(() -> placement().knownCommit(status()));
         this.versions = stateTraffic.compatibility();
@@ -243,7 +243,7 @@ public final class GroupDriver {
         proposals.pauseUntil(nanos);
     }
 
-    public PublishedStatus snapshot() {
+    public PublishedStatus published() {
         return publisher.published();
     }
 
@@ -296,11 +296,11 @@ public final class GroupDriver {
             steps.tick(tick);
         }
         changed = true;
-        Abandonment.endCalls(groupContext.node(), snapshot(), calls, reads, now);
+        Abandonment.endCalls(groupContext.node(), published(), calls, reads, now);
         queue.tick(now);
         calls.tick(now);
         reads.tick(now);
-        coordinator.tick(snapshot().status(), now);
+        coordinator.tick(published().status(), now);
     }
 
     void received(Message message) {
@@ -429,7 +429,7 @@ public final class GroupDriver {
         handoff.finish(
                 leadership.leads(),
                 reads.awaitsState() || queue.hasWaiting(),
-                snapshot().status());
+                published().status());
         busy = false;
     }
 

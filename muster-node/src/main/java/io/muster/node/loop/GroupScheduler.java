@@ -144,7 +144,7 @@ final class GroupScheduler {
             group.finish();
             due[group.schedulerIndex] = group.due();
 
-            term = Math.max(term, group.snapshot().status().term());
+            term = Math.max(term, group.published().status().term());
         }
         all.clear();
         return term;

@@ -10,7 +10,7 @@ import io.muster.node.call.LoopEvent;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.call.ReadCall;
 import io.muster.node.call.WriteCall;
-import io.muster.node.env.TickClock;
+import io.muster.node.clock.TickClock;
 import io.muster.node.request.RequestRouter;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.state.ApplyTask;

@@ -1,8 +1,8 @@
 package io.muster.node.loop;
 
 import io.muster.duty.ConfinedTo;
-import io.muster.node.env.StepObserver;
 import io.muster.node.membership.IdentityFence;
+import io.muster.node.telemetry.StepObserver;
 import io.muster.raft.Effects;
 import io.muster.raft.Input;
 import io.muster.raft.Replica;

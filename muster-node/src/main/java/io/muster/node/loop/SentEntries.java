@@ -4,7 +4,7 @@ import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.duty.ConfinedTo;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Effect;
 import io.muster.raft.EntryId;
 import io.muster.raft.Membership;

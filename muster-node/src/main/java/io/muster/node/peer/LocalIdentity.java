@@ -2,8 +2,8 @@ package io.muster.node.peer;
 
 import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
-import io.muster.node.env.NodeEnvironment;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.transport.DisconnectReason;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;

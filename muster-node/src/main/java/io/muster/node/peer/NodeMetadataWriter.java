@@ -2,8 +2,8 @@ package io.muster.node.peer;
 
 import io.muster.codes.NodeCodes;
 import io.muster.log.LogFailedException;
-import io.muster.node.env.NodeEnvironment;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
+import io.muster.node.threads.NodeEnvironment;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.muster.node.peer;
 import io.muster.CommandId;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
-import io.muster.node.env.NodeMetrics;
+import io.muster.node.telemetry.NodeMetrics;
 import io.muster.wire.Call;
 import java.util.UUID;
 import java.util.function.LongSupplier;

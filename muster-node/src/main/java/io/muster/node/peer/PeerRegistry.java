@@ -2,11 +2,11 @@ package io.muster.node.peer;
 
 import io.muster.MusterConfig;
 import io.muster.Requests;
-import io.muster.config.CopyPause;
 import io.muster.config.HeapBudget;
 import io.muster.config.StorageKeys;
 import io.muster.inspect.PeerRecord;
 import io.muster.raft.Membership;
+import io.muster.status.CopyPause;
 import io.muster.wire.ClusterTraits;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;

@@ -1,10 +1,10 @@
 package io.muster.node.release;
 
 import io.muster.codes.NodeCodes;
-import io.muster.node.env.NodeLogger;
 import io.muster.node.resync.Resync;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ReleaseView;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.SnapshotMark;
 import io.muster.release.Switch;
 import io.muster.wire.NodeKey;

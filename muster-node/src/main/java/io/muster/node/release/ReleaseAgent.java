@@ -2,9 +2,9 @@ package io.muster.node.release;
 
 import io.muster.codes.NodeCodes;
 import io.muster.duty.ExponentialBackoff;
-import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ReleaseView;
 import io.muster.node.state.ReleasedState;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Status;
 import io.muster.release.Preparation;
 import io.muster.release.ReleaseEntry;

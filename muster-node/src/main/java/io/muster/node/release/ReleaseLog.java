@@ -1,8 +1,8 @@
 package io.muster.node.release;
 
 import io.muster.codes.NodeCodes;
-import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ReleaseView;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.release.FirstState;
 import io.muster.release.Preparation;
 import io.muster.release.ReleaseLedger;

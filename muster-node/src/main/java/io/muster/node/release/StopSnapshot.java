@@ -2,8 +2,8 @@ package io.muster.node.release;
 
 import io.muster.codes.NodeCodes;
 import io.muster.log.LogDevice;
-import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ReleaseView;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotWriter;
 import java.io.FilterOutputStream;

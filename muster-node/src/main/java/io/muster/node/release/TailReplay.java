@@ -1,9 +1,9 @@
 package io.muster.node.release;
 
-import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ReleaseTasks;
 import io.muster.node.state.ReleaseView;
 import io.muster.node.state.ReplayInput;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Payload;
 import io.muster.release.Switch;
 import java.lang.System.Logger;

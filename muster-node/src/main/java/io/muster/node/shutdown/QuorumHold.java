@@ -6,10 +6,10 @@ import io.muster.config.RuntimeKeys;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
-import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.membership.AdminRequest;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Role;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
@@ -74,7 +74,7 @@ public final class QuorumHold {
      * be stopping or a witness.
      */
     private void transferLeadership(LocalGroup group) {
-        PublishedStatus seen = group.driver().snapshot();
+        PublishedStatus seen = group.driver().published();
         List<Long> voters = otherReachedVoters(seen);
         if (seen.status().role() == Role.LEADER && seen.status().successor() == 0 && !voters.isEmpty()) {
             int attempt = transfers.merge(group, 1, Integer::sum);
@@ -104,7 +104,7 @@ public final class QuorumHold {
 
     private boolean isNeeded(LocalGroup group, StoppingPeers.Answers answers) {
         Set<Long> stopping = answers.stopping();
-        PublishedStatus seen = group.driver().snapshot();
+        PublishedStatus seen = group.driver().published();
         var voters = seen.status().membership().electorate().voters();
         List<Long> reached = otherReachedVoters(seen);
         long staying = reached.stream()

@@ -1,7 +1,7 @@
 package io.muster.node.snapshots;
 
 import io.muster.codec.CopyBudget;
-import io.muster.node.env.NodeMetrics;
+import io.muster.node.telemetry.NodeMetrics;
 import io.muster.raft.SnapshotMark;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

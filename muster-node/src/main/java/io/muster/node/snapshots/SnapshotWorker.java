@@ -6,7 +6,7 @@ import io.muster.duty.Duty;
 import io.muster.duty.Mailbox;
 import io.muster.duty.WakeSignal;
 import io.muster.log.NoSpaceException;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.DeltaWriter;
 import io.muster.snapshot.SnapshotDamagedException;

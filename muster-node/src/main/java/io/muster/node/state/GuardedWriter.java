@@ -1,6 +1,6 @@
 package io.muster.node.state;
 
-import io.muster.node.env.NodeEnvironment;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.spi.StateWriter;
 import java.io.IOException;
 import java.io.OutputStream;

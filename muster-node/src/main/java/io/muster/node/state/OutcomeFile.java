@@ -2,7 +2,7 @@ package io.muster.node.state;
 
 import io.muster.codes.NodeCodes;
 import io.muster.log.LogDevice;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

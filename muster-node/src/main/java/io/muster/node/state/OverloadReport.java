@@ -1,7 +1,7 @@
 package io.muster.node.state;
 
 import io.muster.codes.NodeCodes;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

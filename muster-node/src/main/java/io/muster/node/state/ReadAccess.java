@@ -5,7 +5,7 @@ import io.muster.ClusterStatus.Phase;
 import io.muster.GroupException;
 import io.muster.NotReadyException;
 import io.muster.ReadTimeoutException;
-import io.muster.node.env.NodeEnvironment;
+import io.muster.node.threads.NodeEnvironment;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -5,7 +5,7 @@ import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.node.call.WriteGate;
 import io.muster.node.divergence.DivergenceDetector;
-import io.muster.node.env.NoticeHub;
+import io.muster.node.events.NoticeHub;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;

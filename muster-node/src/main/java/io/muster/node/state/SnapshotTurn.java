@@ -2,7 +2,7 @@ package io.muster.node.state;
 
 import io.muster.codes.NodeCodes;
 import io.muster.node.divergence.PauseEstimate;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;

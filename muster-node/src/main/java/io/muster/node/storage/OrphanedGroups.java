@@ -2,7 +2,7 @@ package io.muster.node.storage;
 
 import io.muster.codes.NodeCodes;
 import io.muster.log.LogFullException;
-import io.muster.node.env.NodeLogger;
+import io.muster.node.telemetry.NodeLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package io.muster.node.voiding;
 
 import io.muster.apply.WriteFailedException;
 import io.muster.duty.ExponentialBackoff;
-import io.muster.node.env.NodeLogger;
 import io.muster.node.state.StateRebuild;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Entry;
 import io.muster.raft.SnapshotMark;
 import java.lang.System.Logger;

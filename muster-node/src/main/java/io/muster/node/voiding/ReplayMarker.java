@@ -2,8 +2,8 @@ package io.muster.node.voiding;
 
 import io.muster.codes.NodeCodes;
 import io.muster.log.LogDevice;
-import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ApplyGate;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.EntryId;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

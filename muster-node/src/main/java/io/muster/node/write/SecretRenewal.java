@@ -2,10 +2,10 @@ package io.muster.node.write;
 
 import io.muster.apply.Envelope;
 import io.muster.duty.ConfinedTo;
-import io.muster.node.env.NodeEnvironment;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerRegistry;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.Membership;
 import io.muster.wire.HandshakeInfo;
 import java.util.function.BooleanSupplier;

@@ -9,7 +9,7 @@ import io.muster.node.call.CallFuture;
 import io.muster.node.call.NodeSession;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.call.WriteCall;
-import io.muster.node.env.NodeEnvironment;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.EntryKind;
 import java.time.Duration;
 import java.util.ArrayDeque;

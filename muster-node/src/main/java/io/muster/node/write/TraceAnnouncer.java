@@ -1,8 +1,8 @@
 package io.muster.node.write;
 
 import io.muster.node.call.WriteCall;
-import io.muster.node.env.WriteParents;
 import io.muster.node.peer.NodePorts;
+import io.muster.node.telemetry.WriteParents;
 import io.muster.wire.DirectCall;
 
 /** Tells all nodes the span of a traced write just before the write is sent, so that their spans join its trace. */

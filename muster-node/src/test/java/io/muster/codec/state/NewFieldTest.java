@@ -11,7 +11,7 @@ import io.muster.Replayable;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.state.SameBuildTest.Holder;
 import io.muster.codec.type.Losses;
-import io.muster.platform.ProbeScope;
+import io.muster.scope.ProbeScope;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;

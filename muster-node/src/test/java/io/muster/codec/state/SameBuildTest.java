@@ -10,7 +10,7 @@ import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Unpacker;
-import io.muster.platform.ProbeScope;
+import io.muster.scope.ProbeScope;
 import io.muster.spi.ValueCodec;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.duty.Race;
-import io.muster.node.env.NodeEnvironment;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.testing.scale.Timeouts;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

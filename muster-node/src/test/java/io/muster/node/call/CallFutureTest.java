@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.node.env.NodeEnvironment;
 import io.muster.node.fixture.Await;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.testing.scale.Timeouts;
 import java.util.ArrayList;
 import java.util.List;

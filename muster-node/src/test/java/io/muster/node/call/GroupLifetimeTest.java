@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandId;
-import io.muster.node.env.NodeEnvironment;
 import io.muster.node.groups.GroupFactory;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.EntryKind;
 import org.junit.jupiter.api.Test;
 

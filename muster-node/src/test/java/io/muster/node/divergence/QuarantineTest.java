@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterConfig;
 import io.muster.NotReadyException;
-import io.muster.node.env.EventHub;
-import io.muster.node.env.NodeEnvironment;
-import io.muster.node.env.NodeMetrics;
+import io.muster.node.events.EventHub;
 import io.muster.node.fixture.Journal;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.storage.InitialVoters;
+import io.muster.node.telemetry.NodeMetrics;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;

@@ -3,8 +3,8 @@ package io.muster.node.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.MusterConfig;
-import io.muster.node.env.NodeEnvironment;
 import io.muster.node.fixture.LogLines;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.wire.DirectCall;
 import io.muster.wire.NodeKey;
 import java.time.Duration;

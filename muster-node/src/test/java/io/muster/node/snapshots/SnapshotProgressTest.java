@@ -3,7 +3,7 @@ package io.muster.node.snapshots;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.node.env.NodeMetrics;
+import io.muster.node.telemetry.NodeMetrics;
 import org.junit.jupiter.api.Test;
 
 class SnapshotProgressTest {

@@ -2,7 +2,7 @@ package io.muster.node.state;
 
 import static org.junit.jupiter.api.Assertions.assertSame;
 
-import io.muster.node.env.NodeEnvironment;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.spi.StateWriter;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -9,7 +9,7 @@ import io.muster.ClusterStatus.Phase;
 import io.muster.CommandId;
 import io.muster.apply.Envelope;
 import io.muster.duty.Race;
-import io.muster.node.env.NodeHealth;
+import io.muster.node.telemetry.NodeHealth;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.spi.CommandHandler;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterConfig;
 import io.muster.log.CrashDevice;
-import io.muster.node.env.NodeHealth;
-import io.muster.node.env.NodeMetrics;
-import io.muster.node.env.StorageObserver;
 import io.muster.node.fixture.LogLines;
+import io.muster.node.telemetry.NodeHealth;
+import io.muster.node.telemetry.NodeMetrics;
+import io.muster.node.telemetry.StorageObserver;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

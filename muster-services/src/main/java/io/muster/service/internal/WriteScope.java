@@ -1,7 +1,7 @@
 package io.muster.service.internal;
 
 import io.muster.ApplyContext;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

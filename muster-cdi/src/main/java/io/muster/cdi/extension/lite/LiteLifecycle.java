@@ -4,7 +4,7 @@ import io.muster.cdi.extension.MusterLifecycle;
 import io.muster.cdi.extension.model.Addon;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
-import io.muster.cdi.extension.validation.DeploymentReader;
+import io.muster.cdi.extension.validation.declarations.DeploymentReader;
 import io.muster.inspect.Resettable;
 import io.muster.spi.PeerAuthenticator;
 import io.muster.spi.PeerDiscovery;

@@ -2,7 +2,7 @@ package io.muster.cdi.extension.lite;
 
 import io.muster.cdi.extension.model.AnnotatedView;
 import io.muster.cdi.extension.model.ClassMembers;
-import io.muster.cdi.extension.validation.InjectedConstructor;
+import io.muster.cdi.extension.validation.flow.InjectedConstructor;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.literal.InjectLiteral;
 import jakarta.enterprise.inject.spi.AnnotatedCallable;

@@ -12,7 +12,7 @@ import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.state.StateField;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.AnnotatedElement;

@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
-import io.muster.platform.ReplayScope;
+import io.muster.scope.ReplayScope;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,9 @@
 /**
  * Reading and checking of bean classes at deployment.
  *
+ * <p>The sub-packages are layered in this order, and each may use only earlier ones: {@code flow},
+ * {@code declarations}, {@code checks}.
+ *
  * <p>{@code DeploymentReader} checks declarations and builds the model. {@code LocalValueCheck} then runs the one
  * data-flow analysis, {@code DataFlow}, on each method, and the other checks evaluate its trace. {@code CallTable}
  * lists the calls that are safe, and {@code EntranceCheck} follows what leaves a bean. A new warning has the severity

@@ -26,7 +26,7 @@ import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
-import io.muster.cdi.extension.validation.DeploymentReader;
+import io.muster.cdi.extension.validation.declarations.DeploymentReader;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.spi.SnapshotIn;

@@ -1,9 +1,9 @@
 package io.muster.service.backup.internal;
 
 import io.muster.MusterNode;
-import io.muster.config.CopyPause;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Builds;
+import io.muster.status.CopyPause;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

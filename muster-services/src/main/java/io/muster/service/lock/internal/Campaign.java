@@ -2,10 +2,10 @@ package io.muster.service.lock.internal;
 
 import io.muster.Host;
 import io.muster.MusterException;
-import io.muster.config.CopyPause;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
+import io.muster.status.CopyPause;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

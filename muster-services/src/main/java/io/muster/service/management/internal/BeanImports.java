@@ -9,7 +9,7 @@ import io.muster.codec.view.FieldView;
 import io.muster.codec.view.LineOutcome;
 import io.muster.codec.view.StateObject;
 import io.muster.inspect.ReplicaAccess;
-import io.muster.platform.ProbeScope;
+import io.muster.scope.ProbeScope;
 import io.muster.service.internal.ImportTarget;
 import io.muster.service.internal.Names;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.MusterNode;
-import io.muster.config.AcceptedWork;
+import io.muster.scope.AcceptedWork;
 import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.StartReceiver;
 import io.muster.service.internal.WriteScope;

@@ -1,0 +1,96 @@
+package io.muster.cdi.extension.validation.checks;
+
+import io.muster.cdi.extension.model.ClassMembers;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.validation.flow.ApplicationClasses;
+import io.muster.cdi.extension.validation.flow.CodeWalk;
+import io.muster.cdi.extension.validation.flow.CopyObjects;
+import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanContainer;
+import java.io.IOException;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the classes of an application that can call its replicated beans. */
+final class Callers {
+    private Callers() {}
+
+    /**
+     * Returns the beans and other injected classes that name a replicated bean or another such class, directly or by a
+     * supertype. They are ordered by name, and include no replicated bean.
+     */
+    static List<Class<?>> of(Set<Class<?>> replicated, BeanContainer container, Problems problems, CodeWalk code) {
+        Set<Class<?>> all = candidates(container, problems);
+        Set<String> wanted = replicated.stream()
+                .flatMap(Callers::supertypes)
+                .map(Class::getName)
+                .collect(Collectors.toCollection(HashSet::new));
+        Map<Class<?>, Set<String>> open = new HashMap<>();
+        for (Class<?> type : all) {
+            if (!Modifier.isAbstract(type.getModifiers())
+                    && replicated.stream().noneMatch(type::isAssignableFrom)
+                    && replicated.stream()
+                            .anyMatch(bean ->
+                                    new ApplicationClasses(bean, code, false).contains(type) || injects(type, bean))) {
+                open.put(type, references(type, code));
+            }
+        }
+        List<Class<?>> callers = new ArrayList<>();
+        List<Class<?>> next;
+        do {
+            next = open.entrySet().stream()
+                    .filter(entry -> !Collections.disjoint(wanted, entry.getValue()))
+                    .<Class<?>>map(Map.Entry::getKey)
+                    .toList();
+            next.forEach(open::remove);
+            next.stream().flatMap(Callers::supertypes).map(Class::getName).forEach(wanted::add);
+        } while (callers.addAll(next));
+        callers.sort(Comparator.comparing(Class::getName));
+        return callers;
+    }
+
+    /** Returns the classes of all beans, and the other classes that the container injects. */
+    static Set<Class<?>> candidates(BeanContainer container, Problems problems) {
+        Set<Class<?>> all = new LinkedHashSet<>();
+        for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
+            Optional.ofNullable(bean.getBeanClass()).ifPresent(all::add);
+        }
+        all.addAll(problems.places().classes());
+        return all;
+    }
+
+    private static boolean injects(Class<?> type, Class<?> bean) {
+        return ClassMembers.declared(type::getDeclaredFields).stream()
+                .anyMatch(field -> field.getType().isAssignableFrom(bean)
+                        && !CodeWalk.isForeign(field.getType().getName()));
+    }
+
+    private static Set<String> references(Class<?> type, CodeWalk code) {
+        Set<String> names = new HashSet<>();
+        for (Class<?> each : supertypes(type).toList()) {
+            try {
+                names.addAll(code.file(each).references());
+            } catch (IOException generated) {
+                // A class that a container has generated has no code of the application.
+                return Set.of();
+            }
+        }
+        return names;
+    }
+
+    private static Stream<Class<?>> supertypes(Class<?> type) {
+        return CopyObjects.supertypes(type).stream().filter(each -> !CodeWalk.isForeign(each.getName()));
+    }
+}

@@ -1,0 +1,158 @@
+package io.muster.apply;
+
+import io.muster.MusterConfig;
+import io.muster.config.HeapBudget;
+import io.muster.config.RuntimeKeys;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** The limit on the heap that the idempotency keys of all groups of a node may use. This class is thread-safe. */
+public final class KeyBudget {
+    /** How long the computed total size of all keys is cached, because a node may have thousands of groups. */
+    private static final long REUSE_MILLIS = 100;
+    /**
+     * The extra bytes of heap that one key needed in the versions that stored keys as objects and had no budget. They
+     * announce no handshake level.
+     */
+    private static final int UNPACKED_OVERHEAD = 180;
+
+    private static final long SECOND = 1000;
+    private static final long WAIT_MAX = Duration.ofDays(3650).toMillis();
+
+    /** How long a forecast is reused. Its search inflates pages on the event loop. */
+    private static final long FORECAST_MILLIS = 10_000;
+
+    private final long maxBytes;
+    private final LongSupplier allowed;
+    private final Runnable onAdmission;
+    private final long unpackedMax;
+    private volatile Supplier<List<IdempotencyKeys>> tables = List::of;
+    private volatile long stored;
+    private long checkedAt;
+    private boolean reached;
+    private boolean exhausted;
+    private long reserve;
+    private long forecastAt;
+    private long roomAt;
+    private long sharedAt;
+
+    /**
+     * Creates a budget.
+     *
+     * @param unpackedMax the budget is not enforced while the keys, if stored as objects, would need fewer bytes than
+     *     this. Large results that fitted in the versions without a budget are thus not refused
+     */
+    public KeyBudget(long maxBytes, long unpackedMax) {
+        this.maxBytes = maxBytes;
+        this.unpackedMax = unpackedMax;
+        this.allowed = () -> Long.MAX_VALUE;
+        this.onAdmission = () -> {};
+    }
+
+    /** Creates a budget that also ends with the node's total, unless the application has set its size. */
+    public KeyBudget(MusterConfig config, HeapBudget heap) {
+        boolean set = config.get(RuntimeKeys.IDEMPOTENCY_MAX_BYTES).isPresent();
+        // A start fixes the total by what is stored, so it must not use the sum of a second ago.
+        HeapBudget.Account account = heap.open(() -> heap.isLoaded() ? stored : storedNow(), set);
+        this.maxBytes = RuntimeKeys.keyBudget(config, heap.heap());
+        this.unpackedMax = set ? 0 : heap.heap() / 4 * 3;
+        this.allowed = set ? () -> Long.MAX_VALUE : account::allowedForKeys;
+        this.onAdmission = heap.hasServices() ? () -> {} : heap::loaded;
+    }
+
+    /** Sets the supplier of the idempotency key tables of all groups on this node. */
+    public void cover(Supplier<List<IdempotencyKeys>> all) {
+        tables = all;
+    }
+
+    /**
+     * Divides a quarter of the budget among the tables by their sizes. Within its part, a busy table spends no time on
+     * compression. Only the event loop calls this.
+     */
+    public void tick(long nanos) {
+        if (Math.abs(nanos - sharedAt) >= TimeUnit.SECONDS.toNanos(1)) {
+            sharedAt = nanos;
+            List<IdempotencyKeys> all = tables.get();
+            long total = all.stream().mapToLong(table -> table.usage().bytes()).sum();
+            stored = total;
+            double factor = maxBytes() / 4.0 / Math.max(1, total);
+            all.forEach(table ->
+                    table.allowUncompressed((long) (factor * table.usage().bytes())));
+        }
+    }
+
+    private long storedNow() {
+        return tables.get().stream().mapToLong(table -> table.usage().bytes()).sum();
+    }
+
+    public long maxBytes() {
+        return Math.min(maxBytes, allowed.getAsLong());
+    }
+
+    /** Returns the bytes of heap used by the keys that have not expired at the time {@code now}. */
+    public long bytesAt(long now) {
+        return tables.get().stream().mapToLong(table -> table.bytesAt(now)).sum();
+    }
+
+    /** Returns whether the budget has no room for a new key at the time {@code now}. Only the event loop calls this. */
+    public boolean isExhausted(long now) {
+        if (Math.abs(now - checkedAt) >= REUSE_MILLIS) {
+            checkedAt = now;
+            // The exact size may need compression on this thread, and matters only near the limit.
+            long atMost = storedNow();
+            stored = atMost;
+            onAdmission.run();
+            long bytes = atMost < maxBytes() ? atMost : bytesAt(now);
+
+            reached = bytes >= maxBytes();
+            exhausted = exhausts(bytes);
+            reserve = maxBytes() / 4 / Math.max(1, tables.get().size());
+        }
+        return exhausted;
+    }
+
+    /** Like {@link #isExhausted}, but ignores the allowance that {@code unpackedMax} makes for large results. */
+    public boolean isReached(long now) {
+        return isExhausted(now) || reached;
+    }
+
+    private boolean exhausts(long bytes) {
+        long keys =
+                tables.get().stream().mapToLong(table -> table.usage().keys()).sum();
+        return bytes >= allowed.getAsLong() || (bytes >= maxBytes && bytes + UNPACKED_OVERHEAD * keys >= unpackedMax);
+    }
+
+    /**
+     * Returns whether a group may add a key to an exhausted budget. Each has a small reserve, so that the keys of
+     * another cannot shut it out. Only the event loop calls this.
+     */
+    public boolean isInReserve(IdempotencyKeys table, long now) {
+        return isExhausted(now) && table.bytesAt(now) < reserve;
+    }
+
+    /** Returns the time until enough keys have expired, to within a second. Only the event loop calls this. */
+    public Duration untilRoom(long now) {
+        if (roomAt <= now || Math.abs(now - forecastAt) >= FORECAST_MILLIS) {
+            long first = Math.clamp(
+                    tables.get().stream()
+                            .mapToLong(table -> table.usage().firstExpiry())
+                            .min()
+                            .orElse(now),
+                    now,
+                    now + WAIT_MAX);
+            long wait = SECOND;
+            while (wait < WAIT_MAX && exhausts(bytesAt(first + wait))) {
+                wait *= 2;
+            }
+            for (long step = wait / 4; step >= SECOND; step /= 2) {
+                wait -= exhausts(bytesAt(first + wait - step)) ? 0 : step;
+            }
+            forecastAt = now;
+            roomAt = first + wait;
+        }
+        return Duration.ofMillis(roomAt - now + REUSE_MILLIS);
+    }
+}
