@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
  * outcome is definite: the failure is the command's result and is the same on every replica. A retry with the same
  * command id returns it again; a new call needs a new id.
  *
- * <p>The cause, if there is one, has the stack trace of the application. The key {@code muster.exceptions} decides
- * whether an undeclared exception is wrapped even if it can be rebuilt.
+ * <p>The cause, if there is one, has the stack trace of the application.
  *
  * <p>It also reports such an exception of a read on another node, and a result that cannot be passed to the caller.
  */

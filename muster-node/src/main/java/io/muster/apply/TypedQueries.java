@@ -9,7 +9,6 @@ import io.muster.read.ReadOptions;
 import io.muster.release.PortableQuery;
 import io.muster.spi.QueryHandler;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the queries of a {@link QueryHandler}, on this node or on a replica. Thread-safe. */
@@ -66,7 +65,7 @@ public final class TypedQueries {
 
     /** Implements {@link Group#query} with a read of the group. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // the caller knows A and its nulls
-    public <A extends @Nullable Object> A ask(Group group, ReadOptions options, Object query, BooleanSupplier wraps) {
+    public <A extends @Nullable Object> A ask(Group group, ReadOptions options, Object query) {
         byte[] encoded;
         try {
             encoded = queries.encode(Objects.requireNonNull(query, "query"));
@@ -77,7 +76,7 @@ public final class TypedQueries {
         if (answer.thrown != null) {
             throw TypedResults.<RuntimeException>rethrow(answer.thrown);
         }
-        return (A) answers.openCopy(answer.bytes, wraps);
+        return (A) answers.openCopy(answer.bytes);
     }
 
     /** Answers another node under the shared lock, or returns null if this build does not know all of the query. */

@@ -13,7 +13,6 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -66,8 +65,8 @@ record TypedResults(Class<?> owner, @Nullable TypeCodec<Object> values, FailureC
 
     /** Like {@link #open}, for what {@link #copy} has encoded. */
     @Nullable
-    Object openCopy(byte[] bytes, BooleanSupplier wraps) {
-        return open(bytes, false, null, wraps);
+    Object openCopy(byte[] bytes) {
+        return open(bytes, false, null);
     }
 
     static boolean isFailure(byte[] bytes) {
@@ -96,12 +95,11 @@ record TypedResults(Class<?> owner, @Nullable TypeCodec<Object> values, FailureC
      * @throws ApplicationFailedException if the exception cannot be rebuilt
      */
     @Nullable
-    Object open(byte[] bytes, RecentFailures.@Nullable Thrown thrown, BooleanSupplier wraps) {
-        return open(bytes, true, thrown == null ? null : thrown.details(), wraps);
+    Object open(byte[] bytes, RecentFailures.@Nullable Thrown thrown) {
+        return open(bytes, true, thrown == null ? null : thrown.details());
     }
 
-    private @Nullable Object open(
-            byte[] bytes, boolean applied, @Nullable FailureDetails details, BooleanSupplier wraps) {
+    private @Nullable Object open(byte[] bytes, boolean applied, @Nullable FailureDetails details) {
         Throwable failure;
         try {
             if (bytes.length > 0 && bytes[0] == VALUE) {
@@ -110,7 +108,7 @@ record TypedResults(Class<?> owner, @Nullable TypeCodec<Object> values, FailureC
                         : applied ? values.decodeInSameOrder(bytes, 1) : values.decodeCopy(body(bytes));
             }
             failure = isFailure(bytes)
-                    ? new CallerFailures(failures, owner, applied, wraps).open(body(bytes), details)
+                    ? new CallerFailures(failures, owner, applied).open(body(bytes), details)
                     : new UnknownFailure(
                                     owner.getName(),
                                     "its result has an unknown format; another node may run a different version")

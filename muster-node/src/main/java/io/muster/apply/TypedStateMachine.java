@@ -35,7 +35,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -152,19 +151,17 @@ public final class TypedStateMachine
      */
     @SuppressWarnings("TypeParameterUnusedInFormals") // the caller knows R
     public <R extends @Nullable Object> R result(CommandResult result) {
-        return result(result.bytes(), null, () -> true);
+        return result(result.bytes(), null);
     }
 
     /**
      * Decodes a result like {@link #result(CommandResult)}, and gives an exception its stack trace and cause.
      *
      * @param thrown the exceptions of the entry, or null if the command has not failed
-     * @param wraps see {@link io.muster.codec.FailureWrapping}
      */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // the caller knows R and its nulls
-    public <R extends @Nullable Object> R result(
-            byte[] outcome, RecentFailures.@Nullable OfEntry thrown, BooleanSupplier wraps) {
-        return (R) results.open(outcome, thrown == null ? null : thrown.next(outcome), wraps);
+    public <R extends @Nullable Object> R result(byte[] outcome, RecentFailures.@Nullable OfEntry thrown) {
+        return (R) results.open(outcome, thrown == null ? null : thrown.next(outcome));
     }
 
     /** Returns whether a result of {@link #apply} is an exception. */
@@ -313,7 +310,7 @@ public final class TypedStateMachine
                         .orElseThrow(
                                 () -> new IllegalArgumentException("the parameter command is null. Give a command"))),
                 results.values(),
-                (outcome, index) -> results.open(outcome, null, () -> true)));
+                (outcome, index) -> results.open(outcome, null)));
     }
 
     @Override

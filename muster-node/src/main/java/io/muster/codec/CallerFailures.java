@@ -1,10 +1,8 @@
 package io.muster.codec;
 
-import io.muster.ApplicationFailedException;
 import io.muster.bytecode.Classes;
 import io.muster.codec.msgpack.MalformedValueException;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param owner the class of the method, whose loader finds the classes of the exceptions
  * @param applied whether the call is a write
- * @param wraps tells whether an exception that the result alone cannot restore becomes the cause of an {@link
- *     ApplicationFailedException}
  */
-public record CallerFailures(FailureCodec codec, Class<?> owner, boolean applied, BooleanSupplier wraps) {
+public record CallerFailures(FailureCodec codec, Class<?> owner, boolean applied) {
     /** The classes between the caller and this class. */
     private static final Pattern ROUTING = Pattern.compile(
             "io\\.muster\\.(codec|apply|node\\.client|cdi\\.extension|service\\.entity\\.internal)\\..*");
@@ -69,8 +65,7 @@ public record CallerFailures(FailureCodec codec, Class<?> owner, boolean applied
                 known == null ? copy : known,
                 details != null,
                 callersFrames());
-        if (known != null
-                || (thrown instanceof Exception && !(thrown instanceof Substitute) && !wraps.getAsBoolean())) {
+        if (known != null || (thrown instanceof Exception && !(thrown instanceof Substitute))) {
             return thrown;
         }
         Throwable wrapper = new UnknownFailure(summary.className(), summary.message()).exception(applied);

@@ -16,6 +16,7 @@ public final class ConfigCodes {
     public static final String CUSTOM_STORAGE = "MUSTER-1512";
     public static final String MISSING_MODULE = "MUSTER-1513";
     public static final String FINAL_FIELDS = "MUSTER-1514";
+    public static final String RETIRED = "MUSTER-1515";
 
     private ConfigCodes() {}
 }

@@ -89,6 +89,7 @@ final class ConfigNames {
         for (String name : new TreeSet<>(names)) {
             String bare = PROFILE.matcher(name).replaceFirst("");
             if (KeyCatalog.known(bare)
+                    || RetiredSettings.contains(bare)
                     || ConfigLists.isElement(bare)
                     || isKubernetesVariable(name)
                     || COMMAND_LINE.contains(name)

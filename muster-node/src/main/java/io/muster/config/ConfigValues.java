@@ -108,7 +108,11 @@ public final class ConfigValues {
 
     /** Returns the environment variable that sets a key. */
     static String variable(ConfigKey<?> key) {
-        return key.name().replaceAll("[^a-z0-9]", "_").toUpperCase(Locale.ROOT);
+        return variable(key.name());
+    }
+
+    static String variable(String key) {
+        return key.replaceAll("[^a-z0-9]", "_").toUpperCase(Locale.ROOT);
     }
 
     /** Returns whether a key is present without a value. MicroProfile Config lists such a key but gives no value. */

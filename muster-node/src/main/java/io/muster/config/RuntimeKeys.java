@@ -70,12 +70,6 @@ public final class RuntimeKeys {
             .computedDefault("T")
             .describe("Default timeout of a read.");
 
-    public static final ConfigKey<String> EXCEPTIONS = KEYS.choice("muster.exceptions", "auto", "original", "wrapped")
-            .byDefault("auto")
-            .describe("How a caller gets an undeclared exception: as the `original`, or `wrapped` in an"
-                    + " `ApplicationFailedException`. `auto` wraps it only if a bean or a calling class names that"
-                    + " class or `MusterException`.");
-
     public static final ConfigKey<Consistency> READ_DEFAULT = KEYS.choice(
                     "muster.read.default", "linearizable", "lease", "session", "local")
             .component(config -> config.calls().readDefault())

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 class FailureDetailsTest {
     private static final FailureCodec CODEC = new Codecs().failures(List.of(), "test");
-    private static final CallerFailures CALLER = new CallerFailures(CODEC, FailureDetailsTest.class, true, () -> false);
+    private static final CallerFailures CALLER = new CallerFailures(CODEC, FailureDetailsTest.class, true);
 
     static final class Overdrawn extends RuntimeException {
         private static final long serialVersionUID = 1L;

@@ -43,7 +43,6 @@ class TypedFailuresTest {
 
     private MusterNode start(MusterNode.Builder builder) {
         return builder.preset(Preset.TESTING)
-                .property("muster.exceptions", "original")
                 .peers("n1=127.0.0.1:" + port)
                 .group("default", new Years())
                 .start();

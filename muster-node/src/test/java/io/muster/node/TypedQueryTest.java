@@ -168,9 +168,9 @@ class TypedQueryTest {
         String large = assertThrows(ServiceException.class, () -> client.query(LINEARIZABLE, "x".repeat(2 << 20)))
                 .getMessage();
         assertTrue(large.contains("the query has 2097157 bytes") && !large.contains("lambda"), large);
-        String thrown = assertThrows(ApplicationFailedException.class, () -> client.query(LINEARIZABLE, ""))
+        String thrown = assertThrows(IOException.class, () -> client.query(LINEARIZABLE, ""))
                 .getMessage();
-        assertTrue(thrown.contains("the read failed with java.io.IOException: no text"), thrown);
+        assertEquals("no text", thrown);
         String answer = assertThrows(ApplicationFailedException.class, () -> member.query(LINEARIZABLE, "a"))
                 .getMessage();
         assertTrue(answer.contains("would lose its order") && !answer.contains("applied"), answer);

@@ -266,8 +266,6 @@ public final class MusterLifecycle {
                 ReadAnalysis.threadBoundReads(container),
                 local.contextUses());
         router.recordIn(startup);
-        router.callFrom(() ->
-                container.getBeans(Object.class, Any.Literal.INSTANCE).stream().map(Bean::getBeanClass));
         MusterNode node = HazardGate.start(
                 deployment.config(),
                 found,

@@ -118,7 +118,7 @@ public final class GroupHandle implements Group, RefusedIds {
         this.lifetime = groupContext.lifetime();
         this.cluster = () -> clusterOf(groupContext);
         this.status = replica.status;
-        this.replies = new TypedReplies(this, host, config);
+        this.replies = new TypedReplies(this, host);
     }
 
     /**
@@ -492,7 +492,7 @@ public final class GroupHandle implements Group, RefusedIds {
     @Override
     @SuppressWarnings("TypeParameterUnusedInFormals") // the type of the answer is known to the caller
     public <A extends @Nullable Object> A query(ReadOptions options, Object query) {
-        return typed().queries().ask(this, options, query, replies.wraps());
+        return typed().queries().ask(this, options, query);
     }
 
     @Override

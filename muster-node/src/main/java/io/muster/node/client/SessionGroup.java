@@ -198,7 +198,7 @@ final class SessionGroup implements Group, RefusedIds {
     @Override
     @SuppressWarnings("TypeParameterUnusedInFormals") // the type of the answer is known to the caller
     public <A extends @Nullable Object> A query(ReadOptions options, Object query) {
-        return group.typed().queries().ask(this, options, query, group.replies().wraps());
+        return group.typed().queries().ask(this, options, query);
     }
 
     @Override

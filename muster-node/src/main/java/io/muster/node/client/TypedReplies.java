@@ -3,16 +3,13 @@ package io.muster.node.client;
 import io.muster.BulkResult;
 import io.muster.CommandResult;
 import io.muster.Host;
-import io.muster.MusterConfig;
 import io.muster.Requests;
 import io.muster.apply.TypedStateMachine;
 import io.muster.apply.WriteLookup;
-import io.muster.codec.FailureWrapping;
 import io.muster.codec.RecentFailures;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,18 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class TypedReplies {
     private final GroupHandle group;
     private final Host host;
-    private final BooleanSupplier wraps;
-
-    /** The decision for a future. Its dependents are on no stack, so any of them may expect the wrapper. */
-    private final BooleanSupplier wrapsLater;
 
     private volatile @Nullable Requests requests;
 
-    TypedReplies(GroupHandle group, Host host, MusterConfig config) {
+    TypedReplies(GroupHandle group, Host host) {
         this.group = group;
         this.host = host;
-        this.wraps = FailureWrapping.of(config);
-        this.wrapsLater = FailureWrapping.of(config, () -> true);
     }
 
     /** Sets the way to the leader, for the exceptions that this node's replica has not seen. */
@@ -39,22 +30,17 @@ public final class TypedReplies {
         requests = others;
     }
 
-    BooleanSupplier wraps() {
-        return wraps;
-    }
-
     @SuppressWarnings("TypeParameterUnusedInFormals") // the result type is known to the caller
     <R extends @Nullable Object> R open(CommandResult result) {
         byte[] outcome = result.bytes();
-        return group.typed()
-                .result(outcome, TypedStateMachine.isFailure(outcome) ? await(result.index(), 1) : null, wraps);
+        return group.typed().result(outcome, TypedStateMachine.isFailure(outcome) ? await(result.index(), 1) : null);
     }
 
     <R extends @Nullable Object> CompletableFuture<R> openLater(CommandResult result) {
         byte[] outcome = result.bytes();
         return TypedStateMachine.isFailure(outcome)
-                ? find(result.index(), 1).thenApply(thrown -> group.typed().<R>result(outcome, thrown, wrapsLater))
-                : CompletableFuture.completedFuture(group.typed().<R>result(outcome, null, wrapsLater));
+                ? find(result.index(), 1).thenApply(thrown -> group.typed().<R>result(outcome, thrown))
+                : CompletableFuture.completedFuture(group.typed().<R>result(outcome, null));
     }
 
     <R extends @Nullable Object> BulkResult<R> openAll(BulkResult<byte[]> encoded) {
@@ -63,7 +49,7 @@ public final class TypedReplies {
                 .count();
         RecentFailures.OfEntry thrown = failed > 0 ? await(encoded.index(), failed) : null;
         List<Callable<R>> outcomes = IntStream.range(0, encoded.size())
-                .<Callable<R>>mapToObj(at -> () -> group.typed().<R>result(encoded.get(at), thrown, wraps))
+                .<Callable<R>>mapToObj(at -> () -> group.typed().<R>result(encoded.get(at), thrown))
                 .toList();
         return new BulkResult<>(encoded.index(), outcomes);
     }

@@ -16,7 +16,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -156,27 +155,21 @@ public final class ResultCodec {
      * @throws Throwable what the method threw, under its own type when that can be rebuilt
      */
     public static @Nullable Object open(BeanMethod method, byte[] outcome, long index) throws Throwable {
-        return open(method, outcome, index, null, () -> true);
+        return open(method, outcome, index, null);
     }
 
     /**
      * Decodes an outcome for the application's own caller.
      *
      * @param recorded what a replica knows of the write's exception, or null
-     * @param wraps see {@link io.muster.codec.FailureWrapping}
      */
     public static @Nullable Object open(
-            BeanMethod method,
-            byte[] outcome,
-            long index,
-            RecentFailures.@Nullable Thrown recorded,
-            BooleanSupplier wraps)
-            throws Throwable {
+            BeanMethod method, byte[] outcome, long index, RecentFailures.@Nullable Thrown recorded) throws Throwable {
         if (outcome.length == 0) {
             throw new IllegalStateException("the result of " + method.where() + " at index " + index + " is empty");
         }
         if (isFailure(outcome)) {
-            throw failure(method, outcome, index, recorded, wraps);
+            throw failure(method, outcome, index, recorded);
         }
         TypeCodec<Object> codec = method.result();
         try {
@@ -221,11 +214,7 @@ public final class ResultCodec {
     }
 
     private static Throwable failure(
-            BeanMethod method,
-            byte[] outcome,
-            long index,
-            RecentFailures.@Nullable Thrown recorded,
-            BooleanSupplier wraps) {
+            BeanMethod method, byte[] outcome, long index, RecentFailures.@Nullable Thrown recorded) {
         byte[] body = body(outcome);
         Throwable copy = recorded == null ? null : recorded.takeCopy();
         Throwable known;
@@ -242,7 +231,7 @@ public final class ResultCodec {
         known = RestFailures.restore(known, summary, decodeResponse(method, body));
         boolean writes = method instanceof BeanMethod.WriteMethod;
         Throwable thrown = new CallerFailures(
-                        method.failures(), method.invoker().method().getDeclaringClass(), writes, wraps)
+                        method.failures(), method.invoker().method().getDeclaringClass(), writes)
                 .open(summary, known, copy, recorded == null ? FailureCodec.details(body) : recorded.details());
         if (writes && !(thrown instanceof ApplicationFailedException)) {
             thrown.addSuppressed(new AppliedException(method.where(), index));

@@ -20,7 +20,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** An encoded write that waits in a {@link Bulk}. */
@@ -72,13 +71,12 @@ final class BulkCall implements Bulk.Call {
         } catch (MusterException e) {
             throw commit.attempt.failed(e);
         }
-        return commit.decode(results, router.replies().await(commit.thrown(results)), router.replies()::wraps);
+        return commit.decode(results, router.replies().await(commit.thrown(results)));
     }
 
     @Override
     public CompletionStage<BulkResult<@Nullable Object>> commitAsync(List<Bulk.Call> all) {
         Commit commit = new Commit(all);
-        BooleanSupplier wraps = router.replies().wrapsLater(null);
         try {
             return commit.attempt
                     .submit(() -> group.submitAll(commit.commands(), commit.options()))
@@ -93,8 +91,7 @@ final class BulkCall implements Bulk.Call {
                         throw new CompletionException(
                                 cause instanceof MusterException known ? commit.attempt.failed(known) : cause);
                     })
-                    .thenCompose(results ->
-                            commit.thrown(results).thenApply(thrown -> commit.decode(results, thrown, wraps)));
+                    .thenCompose(results -> commit.thrown(results).thenApply(thrown -> commit.decode(results, thrown)));
         } catch (MusterException e) {
             return CompletableFuture.failedFuture(commit.attempt.failed(e));
         }
@@ -151,14 +148,13 @@ final class BulkCall implements Bulk.Call {
                     : router.replies().thrown(group, encoded.index(), failed, incomplete);
         }
 
-        BulkResult<@Nullable Object> decode(
-                BulkResult<byte[]> encoded, RecentFailures.OfEntry thrown, BooleanSupplier wraps) {
+        BulkResult<@Nullable Object> decode(BulkResult<byte[]> encoded, RecentFailures.OfEntry thrown) {
             attempt.answered();
             List<Callable<@Nullable Object>> outcomes = new ArrayList<>();
             for (int i = 0; i < calls.size(); i++) {
                 int position = i;
                 outcomes.add(() -> router.replies()
-                        .open(calls.get(position).method, encoded.get(position), encoded.index(), thrown, wraps));
+                        .open(calls.get(position).method, encoded.get(position), encoded.index(), thrown));
             }
             return new BulkResult<@Nullable Object>(encoded.index(), outcomes);
         }

@@ -28,7 +28,6 @@ import io.muster.cdi.extension.replica.ReplicaScope;
 import io.muster.cdi.extension.replica.ResultCodec;
 import io.muster.cdi.options.OptionScope;
 import io.muster.cdi.result.ResultForms;
-import io.muster.codec.FailureWrapping;
 import io.muster.codec.RecentFailures;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.NotEncodableException;
@@ -49,9 +48,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +70,6 @@ public final class CallRouter {
     private final WriteReplies replies;
     private final SecondWrites secondWrites;
     private volatile StartupCalls startup = new StartupCalls();
-    private volatile Supplier<Stream<Class<?>>> beanClasses = Stream::empty;
 
     public CallRouter(
             Object identity,
@@ -94,14 +90,8 @@ public final class CallRouter {
                 .orElse(null);
         this.defaults = defaults;
         this.threadBound = threadBound;
-        this.replies =
-                new WriteReplies(node, machines, () -> beanClasses.get().anyMatch(FailureWrapping::isExpectedBy));
+        this.replies = new WriteReplies(node, machines);
         this.secondWrites = new SecondWrites(node);
-    }
-
-    /** Sets the source of the application's bean classes, any of which may handle the exception of a call. */
-    public void callFrom(Supplier<Stream<Class<?>>> classes) {
-        beanClasses = classes;
     }
 
     WriteReplies replies() {
@@ -186,14 +176,13 @@ public final class CallRouter {
             return placeholder(call.getMethod().getReturnType(), method);
         }
         if (!method.invoker().isAsync()) {
-            return open(method, attempt, awaitWrite(call, caller, bean, method, group, attempt), replies::wraps);
+            return open(method, attempt, awaitWrite(call, caller, bean, method, group, attempt));
         }
         caller.onWrite();
-        BooleanSupplier wraps = replies.wrapsLater(caller);
         if (requests.shouldWait(method.invoker().method())) {
             try {
                 Reply reply = awaitWrite(call, caller, bean, method, group, attempt);
-                return CompletableFuture.completedFuture(open(method, attempt, reply, wraps));
+                return CompletableFuture.completedFuture(open(method, attempt, reply));
             } catch (Exception e) {
                 return CompletableFuture.failedFuture(e);
             }
@@ -206,7 +195,7 @@ public final class CallRouter {
                     : CompletableFuture.failedFuture(failure));
         }
         return sent.thenCompose(result -> reply(group, method, result))
-                .handleAsync((reply, failure) -> later(method, attempt, reply, failure, wraps), inRequest);
+                .handleAsync((reply, failure) -> later(method, attempt, reply, failure), inRequest);
     }
 
     private Reply awaitWrite(
@@ -286,14 +275,13 @@ public final class CallRouter {
     private record Reply(CommandResult result, byte[] outcome, RecentFailures.@Nullable OfEntry thrown) {}
 
     /** Returns the value of a write's result, or throws its exception. */
-    private @Nullable Object open(WriteMethod method, WriteInvocation attempt, Reply reply, BooleanSupplier wraps)
-            throws Exception {
+    private @Nullable Object open(WriteMethod method, WriteInvocation attempt, Reply reply) throws Exception {
         if (method.timed() && !ResultCodec.isFailure(reply.outcome)) {
             attempt.returnedUnderTimeout(reply.result);
         } else {
             attempt.answered();
         }
-        return replies.open(method, reply.outcome, reply.result.index(), reply.thrown, wraps);
+        return replies.open(method, reply.outcome, reply.result.index(), reply.thrown);
     }
 
     private CompletableFuture<RecentFailures.OfEntry> thrown(
@@ -313,17 +301,13 @@ public final class CallRouter {
     }
 
     private @Nullable Object later(
-            WriteMethod method,
-            WriteInvocation attempt,
-            @Nullable Reply reply,
-            @Nullable Throwable failure,
-            BooleanSupplier wraps) {
+            WriteMethod method, WriteInvocation attempt, @Nullable Reply reply, @Nullable Throwable failure) {
         if (failure != null || reply == null) {
             Throwable cause = causeOf(failure);
             throw new CompletionException(cause instanceof MusterException known ? attempt.failed(known) : cause);
         }
         try {
-            return open(method, attempt, reply, wraps);
+            return open(method, attempt, reply);
         } catch (Exception e) {
             throw new CompletionException(e);
         }
@@ -359,8 +343,7 @@ public final class CallRouter {
                 method,
                 method.invoker().method(),
                 instances.behind(bean, call.getTarget()),
-                call.getParameters(),
-                method.invoker().isAsync() && !group.isLocal() ? replies.wrapsLater(caller) : replies::wraps);
+                call.getParameters());
 
         ReadOptions options = options(method, caller.scope());
         if (!method.invoker().isAsync()) {
@@ -418,16 +401,8 @@ public final class CallRouter {
         private final Method code;
         private final Object target;
         private final @Nullable Object[] arguments;
-        private final BooleanSupplier wraps;
 
-        BeanQuery(
-                ReplicatedBean<?> bean,
-                ReadMethod method,
-                Method code,
-                Object target,
-                @Nullable Object[] arguments,
-                BooleanSupplier wraps) {
-            this.wraps = wraps;
+        BeanQuery(ReplicatedBean<?> bean, ReadMethod method, Method code, Object target, @Nullable Object[] arguments) {
             this.bean = bean;
             this.method = method;
             this.code = code;
@@ -492,7 +467,7 @@ public final class CallRouter {
         @Override
         public Answer decode(byte[] result) {
             try {
-                Object value = ResultCodec.open(method, result, 0, null, wraps);
+                Object value = ResultCodec.open(method, result, 0, null);
                 return new Answer(() -> value, null);
             } catch (Throwable e) {
                 return new Answer(() -> null, e);

@@ -3,7 +3,6 @@ package io.muster.cdi.extension.routing;
 import io.muster.cdi.Bulk;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.cdi.options.OptionScope;
-import io.muster.codec.FailureWrapping;
 import io.muster.platform.DeferredTypes;
 import io.muster.read.ClientSession;
 import jakarta.interceptor.InvocationContext;
@@ -17,20 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param session the caller's session
  * @param bulk the enclosing block of {@link Bulk#add}, or null
  * @param intercepted whether the application has interceptors, which may repeat the call
- * @param expectsWrapper whether the caller of an intercepted, asynchronous method expects wrapped exceptions
  */
 public record CallerContext(
-        @Nullable OptionScope scope,
-        ClientSession session,
-        Bulk.@Nullable Recording bulk,
-        boolean intercepted,
-        boolean expectsWrapper) {
+        @Nullable OptionScope scope, ClientSession session, Bulk.@Nullable Recording bulk, boolean intercepted) {
     private static final String NAME = "io.muster.cdi.caller";
 
     /** Captures the calling thread's context, and stores it in the call. */
     public static void note(InvocationContext call, ClientSession session) {
         boolean deferred = DeferredTypes.isDeferred(call.getMethod().getReturnType());
-        CallerContext caller = capture(session, true, deferred && FailureWrapping.isExpectedOnStack());
+        CallerContext caller = capture(session, true);
         call.getContextData().put(NAME, caller);
         if (deferred && caller.scope != null && WriteAnnotations.isWrite(call.getMethod())) {
             caller.onWrite();
@@ -46,12 +40,12 @@ public record CallerContext(
 
     /** Captures the context of a call that reaches the router once, on the calling thread. */
     public static CallerContext direct(ClientSession session) {
-        return capture(session, false, false);
+        return capture(session, false);
     }
 
-    private static CallerContext capture(ClientSession session, boolean intercepted, boolean expectsWrapper) {
+    private static CallerContext capture(ClientSession session, boolean intercepted) {
         return new CallerContext(
-                OptionScope.current(), session, Bulk.recording().orElse(null), intercepted, expectsWrapper);
+                OptionScope.current(), session, Bulk.recording().orElse(null), intercepted);
     }
 
     /** Returns the context that {@link #note} has stored. */

@@ -9,14 +9,12 @@ import io.muster.apply.WriteLookup;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.replica.BeanStateMachine;
 import io.muster.cdi.extension.replica.ResultCodec;
-import io.muster.codec.FailureWrapping;
 import io.muster.codec.RecentFailures;
 import io.muster.read.ClientSession;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,37 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class WriteReplies {
     private final Supplier<MusterNode> node;
     private final Map<String, BeanStateMachine> machines;
-    private final BooleanSupplier beansExpectWrapper;
 
-    /**
-     * Creates the replies of one node.
-     *
-     * @param beansExpectWrapper tells whether a bean expects {@link ApplicationFailedException}
-     */
-    WriteReplies(
-            Supplier<MusterNode> node, Map<String, BeanStateMachine> machines, BooleanSupplier beansExpectWrapper) {
+    WriteReplies(Supplier<MusterNode> node, Map<String, BeanStateMachine> machines) {
         this.node = node;
         this.machines = machines;
-        this.beansExpectWrapper = beansExpectWrapper;
-    }
-
-    /** Returns whether exceptions are wrapped, for a caller that asks on its own thread. */
-    boolean wraps() {
-        return wraps(FailureWrapping::isExpectedOnStack);
-    }
-
-    private boolean wraps(BooleanSupplier callerExpects) {
-        return FailureWrapping.of(
-                        node.get().config(), () -> callerExpects.getAsBoolean() || beansExpectWrapper.getAsBoolean())
-                .getAsBoolean();
-    }
-
-    /** Examines the caller's stack now, for an exception that another thread may open. */
-    BooleanSupplier wrapsLater(@Nullable CallerContext caller) {
-        BooleanSupplier onStack =
-                caller != null && caller.intercepted() ? caller::expectsWrapper : FailureWrapping::isExpectedOnStack;
-        boolean expects = FailureWrapping.of(node.get().config(), onStack).getAsBoolean();
-        return () -> wraps(() -> expects);
     }
 
     private WriteLookup lookup(Group group) {
@@ -106,15 +77,10 @@ final class WriteReplies {
      * @param thrown the exceptions of the entry, or null if none of its writes has failed
      */
     @Nullable
-    Object open(
-            WriteMethod method,
-            byte[] outcome,
-            long index,
-            RecentFailures.@Nullable OfEntry thrown,
-            BooleanSupplier wraps)
+    Object open(WriteMethod method, byte[] outcome, long index, RecentFailures.@Nullable OfEntry thrown)
             throws Exception {
         try {
-            return ResultCodec.open(method, outcome, index, thrown == null ? null : thrown.next(outcome), wraps);
+            return ResultCodec.open(method, outcome, index, thrown == null ? null : thrown.next(outcome));
         } catch (Exception | Error e) {
             throw e;
         } catch (Throwable e) {

@@ -87,9 +87,7 @@ final class DirectClient {
         return switch (response) {
             case DirectResponse.Returned returned -> target.method().decodeResult(returned.value());
             case DirectResponse.Page page -> new Pages(target, page).stream();
-            case DirectResponse.Threw threw ->
-                throw target.method()
-                        .decodeFailure(threw.failure(), shards.node().config());
+            case DirectResponse.Threw threw -> throw target.method().decodeFailure(threw.failure());
             case DirectResponse.MailboxFull full ->
                 throw new MailboxFullException(target.address().toString());
             case DirectResponse.NotKnown unknown ->
@@ -197,8 +195,7 @@ final class DirectClient {
                 next = 0;
                 DirectResponse response = send(target.node(), target.address(), request, target.timeout());
                 if (response instanceof DirectResponse.Threw threw) {
-                    Throwable thrown = target.method()
-                            .decodeFailure(threw.failure(), shards.node().config());
+                    Throwable thrown = target.method().decodeFailure(threw.failure());
                     throw thrown instanceof RuntimeException unchecked
                             ? unchecked
                             : new UndeclaredThrowableException(thrown);

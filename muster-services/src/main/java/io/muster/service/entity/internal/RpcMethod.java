@@ -1,11 +1,10 @@
 package io.muster.service.entity.internal;
 
+import io.muster.ApplicationFailedException;
 import io.muster.CommandRejectedException;
-import io.muster.MusterConfig;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.CallerFailures;
 import io.muster.codec.FailureCodec;
-import io.muster.codec.FailureWrapping;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
@@ -18,6 +17,7 @@ import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.builds.Unreadable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -125,12 +125,12 @@ record RpcMethod(
         return Bytes.of(failures.withDetails(encodeFailure(thrown).array(), thrown, Activation.class));
     }
 
-    Throwable decodeFailure(Bytes bytes, MusterConfig config) {
+    Throwable decodeFailure(Bytes bytes) {
+        Throwable thrown = new CallerFailures(failures, method.getDeclaringClass(), true).open(bytes.array(), null);
         // An Error has been wrapped by reflection, and the caller's proxy could not throw that checked exception.
-        boolean ofError =
-                FailureCodec.summary(bytes.array()).className().equals(InvocationTargetException.class.getName());
-        return new CallerFailures(
-                        failures, method.getDeclaringClass(), true, ofError ? () -> true : FailureWrapping.of(config))
-                .open(bytes.array(), null);
+        return thrown instanceof InvocationTargetException
+                        && !List.of(method.getExceptionTypes()).contains(InvocationTargetException.class)
+                ? new ApplicationFailedException(thrown.getClass().getName(), thrown.getMessage()).initCause(thrown)
+                : thrown;
     }
 }

@@ -233,7 +233,7 @@ final class StoredClient {
         }
         return switch (reply.kind()) {
             case RETURNED -> method.decodeResult(reply.body());
-            case THREW -> throw method.decodeFailure(reply.body(), shards.node().config());
+            case THREW -> throw method.decodeFailure(reply.body());
             case DROPPED ->
                 throw new ServiceException(
                         ServiceCodes.CALL_CANCELLED,

@@ -1,0 +1,75 @@
+package io.muster.cdi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.MusterException;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.LocalDate;
+import java.time.format.DateTimeParseException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A caller gets an undeclared exception with its own type. */
+@Tag("slow")
+class OriginalExceptionsTest {
+    @ApplicationScoped
+    public static class Dates {
+        private LocalDate last;
+
+        @Replicated
+        public void set(String text) {
+            last = LocalDate.parse(text);
+        }
+
+        @Replicated
+        public CompletionStage<LocalDate> setLater(String text) {
+            set(text);
+            return CompletableFuture.completedStage(last);
+        }
+    }
+
+    @ApplicationScoped
+    public static class Mapper {
+        public String code(MusterException failure) {
+            return failure.code();
+        }
+    }
+
+    @Test
+    void aCallerGetsTheOriginalWhateverTheProgramNames() {
+        try (Container container = Container.of(Dates.class, Mapper.class)) {
+            Dates dates = container.get(Dates.class);
+            assertEquals(
+                    "x",
+                    assertThrows(DateTimeParseException.class, () -> dates.set("x"))
+                            .getParsedString());
+            assertInstanceOf(
+                    DateTimeParseException.class,
+                    dates.setLater("x")
+                            .handle((date, e) -> e.getCause())
+                            .toCompletableFuture()
+                            .join());
+        }
+    }
+
+    @Test
+    void theRetiredKeyIsAcceptedOnlyForThatBehavior() {
+        try (Container container = Container.with(
+                Map.of("muster.exceptions", "original", "muster.checks.determinism", "strict-2"), Dates.class)) {
+            assertThrows(
+                    DateTimeParseException.class,
+                    () -> container.get(Dates.class).set("x"));
+        }
+        String refusal = assertThrows(RuntimeException.class, () -> Container.with(
+                                Map.of("muster.exceptions", "wrapped"), Dates.class)
+                        .close())
+                .getMessage();
+        assertTrue(refusal.contains("MUSTER-1515 muster.exceptions: is retired"), refusal);
+    }
+}
