@@ -23,8 +23,9 @@ public interface Held extends AutoCloseable {
      * confirmation the node repeats the release in the background. Further calls have no effect.
      *
      * <p>If the permit was taken or is closed inside a JTA transaction or an SQL step, it is released only when that
-     * transaction has completed. Until then, that transaction and its thread can take it again without waiting. With
-     * {@code muster.locks.release-at-close=true}, no transaction delays the release.
+     * transaction has completed. Until then, that transaction and its thread can take it again without waiting. No
+     * transaction delays the release if the semaphore has several permits, or with {@code
+     * muster.locks.release-at-close=true}.
      *
      * <p>If the transaction was marked for rollback before its first use of a lock, the permit may be released at once,
      * because nothing can commit.

@@ -131,16 +131,25 @@ class TransactionHoldsTest {
     }
 
     @Test
-    void aClosedPermitServesOneRequestAtATime() {
+    void noTransactionKeepsThePermitOfASemaphore() {
         ClusterLock pool = locks.semaphore("a", 2);
+        ClusterLock elsewhere = cluster.on("n2").locks().semaphore("a", 2);
+        Held earlier = pool.tryAcquire().orElseThrow();
         inTransaction(() -> {
-            long token = use(pool);
-            assertThrows(ServiceException.class, lock::tryAcquire);
-            try (Held again = pool.tryAcquire().orElseThrow()) {
-                assertEquals(token, again.token());
-                assertNotEquals(token, use(pool));
-            }
-            assertTrue(cluster.on("n2").locks().semaphore("a", 2).tryAcquire().isEmpty());
+            Held inside = pool.tryAcquire().orElseThrow();
+            assertFalse(timeout(elsewhere).contains(SETTING));
+            earlier.close();
+            inside.close();
+            assertEquals(List.of(), locks.list("", 10));
+            assertNotEquals(inside.token(), use(pool));
+        });
+    }
+
+    @Test
+    void aClosedLockDoesNotServeASemaphoreOfItsName() {
+        inTransaction(() -> {
+            use(lock);
+            assertThrows(ServiceException.class, locks.semaphore("a", 2)::tryAcquire);
         });
     }
 
@@ -242,14 +251,13 @@ class TransactionHoldsTest {
     }
 
     @Test
-    void aWaitingTransactionGetsThePermitThatItsWorkerCloses() {
-        ClusterLock pool = locks.semaphore("a", 2);
+    void aWaitingTransactionGetsTheLockThatItsWorkerCloses() {
         Host host = cluster.on("n1").node().host();
         Set<Long> tokens = new HashSet<>();
         long began = host.nanoTime();
         inTransaction(() -> {
-            for (int i = 0; i < 6; i++) {
-                Held permit = assertDoesNotThrow(() -> pool.acquire(Duration.ofHours(1)));
+            for (int i = 0; i < 3; i++) {
+                Held permit = assertDoesNotThrow(() -> lock.acquire(Duration.ofHours(1)));
                 tokens.add(permit.token());
                 host.start("worker", () -> {
                     assertDoesNotThrow(() -> host.sleep(WAIT));
@@ -258,7 +266,7 @@ class TransactionHoldsTest {
             }
         });
         assertEquals(2, Duration.ofNanos(host.nanoTime() - began).dividedBy(WAIT));
-        assertEquals(2, tokens.size());
+        assertEquals(1, tokens.size());
         cluster.sim().runFor(WAIT.multipliedBy(2));
     }
 

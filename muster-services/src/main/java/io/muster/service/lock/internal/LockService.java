@@ -127,7 +127,7 @@ public final class LockService implements Locks {
                 WorkflowThread.forbid("a lock");
                 return holds.acquire(stored, permits, shared, wait)
                         .orElseThrow(() -> new TimeoutException("'" + name + "' was not free within " + wait + ". "
-                                + holds.describeHolders(stored, queries.knownHolders(stored))));
+                                + holds.describeHolders(stored, permits, queries.knownHolders(stored))));
             }
 
             @Override

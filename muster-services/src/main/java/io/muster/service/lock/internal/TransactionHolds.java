@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps each hold until it is closed, and the transactions in which it was taken or closed have completed. The next
  * holder would otherwise read rows whose changes are not yet committed. A closed hold never blocks such a transaction
- * or its thread, which could not commit while it waits.
+ * or its thread, which could not commit while it waits. A semaphore with several permits guards no rows, so no
+ * transaction keeps its holds.
  *
  * <p>Thread-safe: this object's monitor guards the nested classes. It is never held during a call of the cluster or of
  * the transaction manager.
@@ -105,7 +106,7 @@ final class TransactionHolds {
     /** Returns a hold that the caller's transaction or thread has closed, or else requests one. */
     Optional<Held> acquire(String name, int permits, boolean shared, Duration wait) throws InterruptedException {
         // Registers before the caller's work, because a transaction that is marked for rollback may take no listener.
-        Scope scope = scope();
+        Scope scope = scope(permits);
         long deadline = Waits.deadline(group.host(), wait);
         for (Duration left = wait; ; left = Waits.left(group.host(), deadline)) {
             List<Hold> inTheWay = new ArrayList<>();
@@ -169,7 +170,7 @@ final class TransactionHolds {
      *
      * @param recorded the holders that the cluster has recorded
      */
-    synchronized String describeHolders(String name, List<Holder> recorded) {
+    synchronized String describeHolders(String name, int permits, List<Holder> recorded) {
         String self = group.node().id();
         List<String> holders = new ArrayList<>();
         Set<String> remedies = new LinkedHashSet<>();
@@ -195,7 +196,7 @@ final class TransactionHolds {
             return "Its holder has just released it, or is not known to this node";
         }
         // Only the holding node knows whether the hold is closed.
-        if (remedies.isEmpty() && !releasesAtClose && !byName.containsKey(name)) {
+        if (remedies.isEmpty() && isKeptByTransactions(permits) && !byName.containsKey(name)) {
             remedies.add(". If that is a finished block in an open transaction, commit sooner, or " + setting);
         }
         int shown = Math.min(holders.size(), HOLDERS_SHOWN);
@@ -218,9 +219,13 @@ final class TransactionHolds {
         return handle;
     }
 
-    /** Returns the scope of the calling thread's transaction, or null if no transaction keeps its holds. */
-    private @Nullable Scope scope() {
-        Object key = releasesAtClose ? null : transaction.key();
+    private boolean isKeptByTransactions(int permits) {
+        return !releasesAtClose && permits == 1;
+    }
+
+    /** Returns the scope of the calling thread's transaction, or null if no transaction keeps such a hold. */
+    private @Nullable Scope scope(int permits) {
+        Object key = isKeptByTransactions(permits) ? transaction.key() : null;
         if (key == null) {
             return null;
         }
@@ -285,7 +290,7 @@ final class TransactionHolds {
 
         @Override
         public void close() {
-            Scope closing = scope();
+            Scope closing = scope(grant.permits);
             CompletableFuture<Void> kept;
             synchronized (TransactionHolds.this) {
                 if (!grant.open.remove(this)) {
