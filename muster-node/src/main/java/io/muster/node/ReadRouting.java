@@ -31,7 +31,7 @@ final class ReadRouting {
         Map<String, LocalGroup> ofApplication = new TreeMap<>();
         groups.forEach((name, local) -> {
             RemoteGroup standby = releases.asStandby(name);
-            if ((name.startsWith("muster-") && standby == null) || local.state().none()) {
+            if ((name.startsWith("muster-") && standby == null) || local.state().isWitness()) {
                 return;
             }
             local.handle().replies().askWith(node.requests());

@@ -116,7 +116,7 @@ final class LocalErasure {
     }
 
     private void eraseResults(Target target) {
-        if (target.group.state().none()) {
+        if (target.group.state().isWitness()) {
             return;
         }
         long deleted = target.index;
@@ -201,14 +201,14 @@ final class LocalErasure {
 
     /** The log of a witness may hold the only second copy of an acknowledged write. */
     private void requireCopies(Target target, long index) {
-        if (target.group.state().none()) {
+        if (target.group.state().isWitness()) {
             awaitVoters.accept(target.name, index);
         }
     }
 
     private void snapshot(Target target) {
         long applied = target.group.state().applied();
-        if (target.group.state().none()) {
+        if (target.group.state().isWitness()) {
             requireCopies(target, applied);
             Capture capture = new Capture();
             capture.at(Capture.CURRENT);

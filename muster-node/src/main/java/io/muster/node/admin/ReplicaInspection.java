@@ -174,7 +174,7 @@ final class ReplicaInspection {
 
     /** Refuses to show the state of a group that this node does not apply. */
     static void requireState(LocalGroup group) {
-        if (group.state().none()) {
+        if (group.state().isWitness()) {
             throw unshown(group, "this node is a witness. Call another member");
         }
         if (group.state().standing().isStandby()) {

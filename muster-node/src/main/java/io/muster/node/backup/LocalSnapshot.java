@@ -53,7 +53,7 @@ final class LocalSnapshot implements GroupSnapshot {
     }
 
     private void requireSavable() {
-        if (group.state().none()) {
+        if (group.state().isWitness()) {
             throw refused(name(), "this node is a witness and holds no state. Call another member");
         }
         String reason = group.state().handler().unsavable();

@@ -119,7 +119,7 @@ public final class Readiness {
         if (release != null) {
             return Reason.of(release);
         }
-        reason = state.standing().isStandby() || state.none() ? ofReplicas(seen, state, now) : null;
+        reason = state.standing().isStandby() || state.isWitness() ? ofReplicas(seen, state, now) : null;
         if (reason != null) {
             return reason;
         }

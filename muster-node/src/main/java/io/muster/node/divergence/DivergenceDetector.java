@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * {@link ReplicaBuilds}.
  */
 @ConfinedTo("apply")
-public final class DivergenceDetector {
+public final class DivergenceDetector extends Comparison {
     /** See {@link #buildOfState}. */
     public static final long ANY_BUILD = 2;
 
@@ -87,6 +87,7 @@ public final class DivergenceDetector {
     }
 
     /** Describes how this replica differs from its peers, or returns null if it does not. Thread-safe. */
+    @Override
     public @Nullable String difference() {
         Difference known = difference;
         Repair wanted = repair;
@@ -113,13 +114,9 @@ public final class DivergenceDetector {
     }
 
     /** Returns what the comparisons say of this replica's state. Thread-safe. */
+    @Override
     public Verdict verdict() {
         return repair != null ? Verdict.REJECTED : isDisputed() ? Verdict.DISPUTED : Verdict.SOUND;
-    }
-
-    /** Returns whether this replica's state is disputed and no state has been chosen as right yet. Thread-safe. */
-    public boolean isOpenDispute() {
-        return verdict() == Verdict.DISPUTED;
     }
 
     private boolean isDisputed() {
@@ -156,6 +153,7 @@ public final class DivergenceDetector {
      * Returns whether this replica must not serve reads, because it differs from the majority or, after a rollout, from
      * the leader. Thread-safe.
      */
+    @Override
     public boolean isQuarantined() {
         return repair != null || (difference != null && repairs() && rollout.contradicts(context.leader()));
     }
@@ -174,6 +172,7 @@ public final class DivergenceDetector {
     }
 
     /** Returns the record of stored values that this build has left out, or null if the group has none. */
+    @Override
     public @Nullable DiscardedValues discarded() {
         return context.discarded();
     }
@@ -183,6 +182,7 @@ public final class DivergenceDetector {
     }
 
     /** Records the result of an entry that was just applied, for comparison with other replicas. */
+    @Override
     public void onApplied(Entry entry, Applied outcome, ReplicatedState applied) {
         term = entry.term();
         atMarker = Marker.is(entry);
@@ -207,6 +207,7 @@ public final class DivergenceDetector {
      * Sends the checkpoints of a batch once it has taken effect. Those of a discarded batch would show false
      * differences.
      */
+    @Override
     public void onBatchApplied() {
         for (int i = 0; i < unpublished.size() && repair == null; i++) {
             publish(unpublished.get(i));
@@ -220,6 +221,7 @@ public final class DivergenceDetector {
     }
 
     /** See {@link ComparisonRounds#clears}. Thread-safe. */
+    @Override
     public boolean clears(long index, long receiver) {
         return !repairs() || rounds.clears(index, receiver, context.now());
     }
@@ -233,6 +235,7 @@ public final class DivergenceDetector {
     }
 
     /** Returns how many of the entries may be applied before {@link #joinRound} must be called. */
+    @Override
     public int untilRound(List<Entry> entries) {
         return rounds.isNoticed(context.now())
                 ? (int) Math.min(
@@ -281,6 +284,7 @@ public final class DivergenceDetector {
     }
 
     /** Discards all recorded hashes and known differences, because the state was loaded or rebuilt. */
+    @Override
     public void onRestored(long logMillis) {
         this.logMillis = logMillis;
         history.restart(logMillis);
@@ -296,6 +300,7 @@ public final class DivergenceDetector {
      * Ends the dispute and the repair after another replica's snapshot or base at {@code index} has replaced the state.
      * Does nothing if the index is so low that it may hold the disputed state.
      */
+    @Override
     public void onReplaced(long index) {
         Repair ended = repair;
         if (index < undisputedFrom()) {

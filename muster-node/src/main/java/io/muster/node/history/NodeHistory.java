@@ -64,7 +64,7 @@ public final class NodeHistory implements History {
         groups.forEach((name, group) -> {
             CommandHandler handler = group.state().handler();
             if ((name.equals(COLLECTIONS) || !name.startsWith("muster-"))
-                    && !group.state().none()
+                    && !group.state().isWitness()
                     && !handler.equals(CommandHandler.NONE)
                     && !access.ports().config().client()) {
                 LiveLog log = new LiveLog(group, access, access.snapshots());

@@ -96,7 +96,7 @@ final class LeadershipTracker {
                 && !acquired
                 && ledFrom != 0
                 && commit >= ledFrom
-                && !group.state().none()) {
+                && !group.state().isWitness()) {
             acquired = true;
             group.events().publish(new ClusterEvent.LeadershipAcquired(group.name(), ledTerm, self));
         }

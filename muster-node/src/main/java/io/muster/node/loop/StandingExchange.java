@@ -67,7 +67,7 @@ final class StandingExchange {
                                     + " this node stores entries much later than its peers, and gives up the"
                                     + " leadership of group " + group.name() + ". Check its disk");
         }
-        if (!group.state().none() && (repeats || !own.equals(sent))) {
+        if (!group.state().isWitness() && (repeats || !own.equals(sent))) {
             sent = own;
             sentAt = now;
             sendToAll();

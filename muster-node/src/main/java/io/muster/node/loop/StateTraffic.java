@@ -172,7 +172,7 @@ final class StateTraffic {
     void fetch(Effect.FetchSnapshot fetch) {
         outlets.snapshotWorker()
                 .offer(
-                        group.state().none()
+                        group.state().isWitness()
                                 ? new SnapshotTask.Head(group.id(), fetch.mark())
                                 : SnapshotTask.Offered.of(fetch, group.id(), group.node()));
     }

@@ -71,7 +71,7 @@ final class Autopilot {
         peerVersion = others.peerVersion();
         List<Membership.Change> due = new ArrayList<>();
         addPromotionsAndAddresses(seen, due);
-        again(seen.membership(), now, due);
+        readmitReplaced(seen.membership(), now, due);
         admitJoiningNodes(seen.membership(), due);
         List<Membership.Change> all = completed(seen.membership(), due);
         if (due.isEmpty() && !all.isEmpty() && !isWorthAnEntry(seen.membership(), all, now)) {
@@ -129,7 +129,7 @@ final class Autopilot {
      * <p>Normally such a member asks to rejoin. The member stops asking once other Raft groups have accepted its new
      * directory, so the leader of this group must detect the replacement itself.
      */
-    private void again(Membership group, long now, List<Membership.Change> due) {
+    private void readmitReplaced(Membership group, long now, List<Membership.Change> due) {
         if (!group.equals(compared)) {
             compared = group;
             comparedSince = now;
@@ -154,7 +154,7 @@ final class Autopilot {
                 pending = true;
             } else if (alive) {
                 boolean witness = node.peerAdmission().peerRegistry().witness(member.key(), logged);
-                again(member, logged.withDirectoryId(shown).witness(witness), due);
+                readmit(member, logged.withDirectoryId(shown).witness(witness), due);
             } else {
                 // Does not promote a member whose directory may be lost.
                 due.removeIf(change -> change.key() == member.key());
@@ -163,7 +163,7 @@ final class Autopilot {
         }
     }
 
-    private void again(Membership.Member member, MemberInfo next, List<Membership.Change> due) {
+    private void readmit(Membership.Member member, MemberInfo next, List<Membership.Change> due) {
         if (node.config().membership().autopilot().readmit()) {
             boolean votes = next.awaitsPromotion() || member.standing() == Standing.VOTER;
             due.removeIf(change -> change.key() == member.key());
@@ -188,7 +188,10 @@ final class Autopilot {
             } else if (member != null && request.lostData()) {
                 MemberInfo logged = MemberInfo.of(member);
                 if (logged.directoryId() != request.directoryId()) {
-                    again(member, logged.withDirectoryId(request.directoryId()).witness(request.witness()), due);
+                    readmit(
+                            member,
+                            logged.withDirectoryId(request.directoryId()).witness(request.witness()),
+                            due);
                 }
             }
         }

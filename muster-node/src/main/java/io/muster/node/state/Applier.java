@@ -12,7 +12,7 @@ import io.muster.node.call.LoopEvent;
 import io.muster.node.call.Waiter;
 import io.muster.node.call.WriteCall;
 import io.muster.node.divergence.DiscardedValues;
-import io.muster.node.divergence.DivergenceDetector;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.telemetry.NodeMetrics;
 import io.muster.node.threads.AnswerRunner;
 import io.muster.node.threads.ContainerContext;
@@ -145,10 +145,7 @@ public final class Applier implements Duty {
             case ApplyTask.Run run -> run.step.accept(applyProgress);
             case ApplyTask.Forget gone -> {
                 stopped.take(gone.group);
-                ApplyGate gate = gone.state.gate();
-                if (gate != null) {
-                    gate.onDeleted();
-                }
+                gone.state.guard().onDeleted();
                 if (gone.emptied != null) {
                     gone.state.empty();
                 }
@@ -191,29 +188,25 @@ public final class Applier implements Duty {
      * effect completely or not at all.
      */
     private static int admitted(GroupStateMachine state, List<Entry> entries) {
-        ApplyGate gate = state.gate();
         int covered = state.restored().covered(entries);
         if (covered > 0 || awaitsRepair(state)) {
             return covered;
         }
-        DivergenceDetector detector = state.detector();
-        int count = detector == null ? entries.size() : detector.untilRound(entries);
+        int count = state.comparison().untilRound(entries);
         int allowed = state.admitted(entries.subList(0, StateReplay.endOfBatch(entries, 0)));
         count = Math.min(Math.min(count, allowed), state.cost().batchLimit());
-        if (gate == null || allowed == 0) {
+        if (allowed == 0) {
             return count;
         }
-        int admitted = gate.admitted(entries.subList(0, count));
+        int admitted = state.guard().admitted(entries.subList(0, count));
         if (admitted == 0) {
-            gate.onHeld(entries.getFirst(), state.members());
+            state.guard().onHeld(entries.getFirst(), state.members());
         }
         return admitted;
     }
 
     private static boolean awaitsRepair(GroupStateMachine state) {
-        DivergenceDetector detector = state.detector();
-        return detector != null
-                && detector.repair() != null
+        return state.comparison().verdict() == ReplicaStanding.Verdict.REJECTED
                 && !state.standing().isStandby();
     }
 
@@ -221,10 +214,7 @@ public final class Applier implements Duty {
         if (task.mark != null && task.mark.last().index() > task.state.applied()) {
             load(task.group, task.state, task.mark);
         }
-        ApplyGate gate = task.state.gate();
-        if (gate != null) {
-            gate.resume();
-        }
+        task.state.guard().resume();
         stopped.take(task.group).forEach(this::applyAndCapture);
         if (task.saves) {
             snapshots.force(task.group);
@@ -264,7 +254,7 @@ public final class Applier implements Duty {
                             "the snapshot of group " + group + " at " + gone.last() + " is gone"));
             found = store.read(group, mark.last());
         }
-        DiscardedValues discarded = discarded(state);
+        DiscardedValues discarded = state.comparison().discarded();
         try (SnapshotReader reader = found.get();
                 Losses losses = discarded == null ? null : Losses.observe()) {
             state.restore(mark, applyProgress.with(reader));
@@ -295,7 +285,7 @@ public final class Applier implements Duty {
         metrics.telemetry().apply().record(applyProgress.now() - began);
         metrics.applied(results.length);
         // A witness passes all entries, and has no results.
-        int done = task.state.none() ? task.entries.size() : covered + results.length;
+        int done = task.state.isWitness() ? task.entries.size() : covered + results.length;
         if (done == 0) {
             return 0;
         }
@@ -389,7 +379,7 @@ public final class Applier implements Duty {
      * them.
      */
     private Applied[] applyAndObserve(GroupStateMachine state, List<Entry> entries) {
-        DiscardedValues discarded = discarded(state);
+        DiscardedValues discarded = state.comparison().discarded();
         if (discarded == null) {
             return state.apply(entries, applyProgress::recordProgress);
         }
@@ -398,10 +388,5 @@ public final class Applier implements Duty {
             discarded.onWrites(losses.names());
             return results;
         }
-    }
-
-    private static @Nullable DiscardedValues discarded(GroupStateMachine state) {
-        DivergenceDetector detector = state.detector();
-        return detector == null ? null : detector.discarded();
     }
 }

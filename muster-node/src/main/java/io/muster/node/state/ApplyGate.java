@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * replicas <em>promise</em> never to make it visible. The two checks ensure that a promise is either refused or kept,
  * even while that write runs. Thread-safe.
  */
-public final class ApplyGate {
+public final class ApplyGate extends ApplyGuard {
 
     /** The detail of a failure that a {@link Marker} has reported. */
     public static final String ENDED_PROCESSES = "two processes have ended in the write";
@@ -287,6 +287,7 @@ public final class ApplyGate {
     }
 
     /** Returns this replica's standing if the group has stopped or a write is blocking it, and otherwise null. */
+    @Override
     ReplicaStanding.@Nullable Kind standing() {
         if (stop == null && !timer.isBlocking()) {
             return null;
@@ -322,6 +323,7 @@ public final class ApplyGate {
     }
 
     /** Returns whether the state holds the partial effects of a write, so that it must not be read or saved. */
+    @Override
     public boolean isDirty() {
         return cleaned != null;
     }
@@ -378,7 +380,19 @@ public final class ApplyGate {
         warning = text;
     }
 
+    @Override
+    boolean stopsGroup() {
+        return true;
+    }
+
+    @Override
+    boolean checksFirst(Entry entry) {
+        // A replayed write may be one that its key has answered. Only an operator could void it now.
+        return !isReplayed(entry.id());
+    }
+
     /** Returns how many of the entries may run before the group must stop. */
+    @Override
     synchronized int admitted(List<Entry> entries) {
         long first = entries.getFirst().index();
         Stop known = stop;
@@ -404,6 +418,7 @@ public final class ApplyGate {
     }
 
     /** Stops the group before a promised entry, unless it is stopped there already. */
+    @Override
     void onHeld(Entry entry, Payload members) {
         Stop known = stop;
         if (known == null || (!isDirty() && entry.index() < known.entry.index())) {
@@ -413,17 +428,20 @@ public final class ApplyGate {
     }
 
     /** Stops the group before a write that this replica cannot decode. */
+    @Override
     void onRejected(Entry entry, Payload members, WriteFailedException failure) {
         stop = new Stop(entry, entry.index() - 1, members, Cause.REJECTED, failure, nanoTime.getAsLong());
         attention.run();
     }
 
+    @Override
     synchronized void beginBatch(List<Entry> entries) {
         timer.beginBatch();
         batch = entries;
         applier = Thread.currentThread();
     }
 
+    @Override
     void beginEntry(Entry entry) {
         timer.begin(entry);
         if (marker != null
@@ -439,6 +457,7 @@ public final class ApplyGate {
     }
 
     /** Stops the timer, because the application's code has returned. */
+    @Override
     void endEntry() {
         timer.end();
         requireWanted();
@@ -456,6 +475,7 @@ public final class ApplyGate {
      * @param runsActiveRelease whether the handler holds the state, so that the batch makes it visible
      * @throws WriteFailedException if a write of the batch has been promised, voided or abandoned meanwhile
      */
+    @Override
     synchronized void endBatch(int count, boolean runsActiveRelease) {
         long last = batch.getFirst().index() + count - 1;
         if (runsActiveRelease && noted.index() != 0 && noted.index() <= last && discardedAt == 0 && !withdrawNote()) {
@@ -496,6 +516,7 @@ public final class ApplyGate {
     }
 
     /** Stops the group, because an entry has left the state dirty. */
+    @Override
     void onFailed(Entry entry, long applied, Payload members, WriteFailedException failure) {
         synchronized (this) {
             Cause cause = discardedAt == entry.index() ? discardCause : Cause.FAILED;
@@ -508,6 +529,7 @@ public final class ApplyGate {
     }
 
     /** Records that the handler holds the state at an index, which was rebuilt or restored. */
+    @Override
     void onClean(long index, boolean runsActiveRelease) {
         CompletableFuture<Boolean> waiting;
         synchronized (this) {
@@ -531,6 +553,7 @@ public final class ApplyGate {
     }
 
     /** Ends the stop if the state is clean, and its write has been voided or may run again. */
+    @Override
     synchronized void resume() {
         Stop known = stop;
         boolean ends = known != null
@@ -540,6 +563,7 @@ public final class ApplyGate {
     }
 
     /** Ends the stop of a group that is deleted. */
+    @Override
     void onDeleted() {
         stop = null;
     }

@@ -36,7 +36,7 @@ public final class BoundedDigest {
 
     /** Returns the digest and its index. While entries are being applied, returns the previous one without waiting. */
     public Digest of(GroupStateMachine group) {
-        if (group.none()) {
+        if (group.isWitness()) {
             return group.digest();
         }
         if (computing.compareAndSet(false, true)) {

@@ -12,6 +12,7 @@ import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.OlderReaders.Oldest;
 import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.ComparedState;
+import io.muster.node.divergence.Comparison;
 import io.muster.node.divergence.DivergenceContext;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.events.NoticeHub;
@@ -66,8 +67,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     // pending read may already have been confirmed for that index, and must not see an older state.
     private long readableFrom;
     private final ApplyTracer tracer = new ApplyTracer();
-    private @Nullable DivergenceDetector detector;
-    private @Nullable ApplyGate gate;
+    private Comparison comparison = Comparison.NONE;
+    private ApplyGuard guard = ApplyGuard.NONE;
     // Why the state is unusable after a failed apply or restore; null otherwise.
     private @Nullable String unusableReason;
     private volatile long applied;
@@ -109,15 +110,15 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     /** Returns what this node can do for the group now. Thread-safe. */
     public ReplicaStanding standing() {
-        return new ReplicaStanding(kind(), detector == null ? ReplicaStanding.Verdict.SOUND : detector.verdict());
+        return new ReplicaStanding(kind(), comparison.verdict());
     }
 
     ReplicaStanding.Kind kind() {
         if (isDiverged()) {
             return ReplicaStanding.Kind.DIFFERING;
         }
-        ReplicaStanding.Kind stopped = gate == null ? null : gate.standing();
-        if (detector != null && peers.commitStalled() && detector.isOpenDispute()) {
+        ReplicaStanding.Kind stopped = guard.standing();
+        if (peers.commitStalled() && comparison.verdict() == ReplicaStanding.Verdict.DISPUTED) {
             return stopped == null ? ReplicaStanding.Kind.STALLED : stopped;
         }
         return stopped != null ? stopped : turn.isAway() ? ReplicaStanding.Kind.SAVING : ReplicaStanding.Kind.SERVING;
@@ -138,7 +139,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /** Returns whether this replica is a witness, which keeps no state. */
-    public boolean none() {
+    public boolean isWitness() {
         return false;
     }
 
@@ -161,10 +162,10 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             try {
                 end = applyBatch(entries, from, to, results, onProgress);
             } catch (RuntimeException | Error e) {
-                if (gate != null && e instanceof WriteFailedException failure) {
+                if (guard.stopsGroup() && e instanceof WriteFailedException failure) {
                     last = before;
                     members = membersBefore;
-                    discardBatch(gate, entries, failure);
+                    discardBatch(entries, failure);
                 } else {
                     unusableReason = e.toString();
                 }
@@ -189,59 +190,46 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     /** Applies one batch under the exclusive lock, and returns the position after its last applied entry. */
     private int applyBatch(List<Entry> entries, int from, int to, Applied[] results, Runnable onProgress) {
-        if (gate != null) {
-            if (applied == 0) {
-                loader.rememberInitialIfPossible();
-            }
-            gate.beginBatch(entries.subList(from, to));
+        if (applied == 0 && guard.stopsGroup()) {
+            loader.rememberInitialIfPossible();
         }
+        guard.beginBatch(entries.subList(from, to));
         WriteFailedException rejected = null;
         int end = from;
         cost.beginBatch();
         for (; end < to; end++) {
             onProgress.run();
             Entry entry = entries.get(end);
-            if (gate != null) {
-                gate.beginEntry(entry);
-                // A replayed write may be one that its key has answered. Only an operator could void it now.
-                rejected = gate.isReplayed(entry.id()) ? null : state.check(entry);
-            }
+            guard.beginEntry(entry);
+            rejected = guard.checksFirst(entry) ? state.check(entry) : null;
             if (rejected != null) {
                 break;
             }
             results[end] = applyEntry(entry);
         }
         cost.endBatch();
-        if (gate != null) {
-            gate.endBatch(end - from, state.releases().runsActiveRelease());
-        }
+        guard.endBatch(end - from, state.releases().runsActiveRelease());
         if (end > from) {
             endBatch(entries.get(from), entries.get(end - 1));
         }
-        if (detector != null) {
-            detector.onBatchApplied();
-        }
+        comparison.onBatchApplied();
         publish();
-        if (gate != null && rejected != null) {
-            gate.onRejected(entries.get(end), members, rejected);
+        if (rejected != null) {
+            guard.onRejected(entries.get(end), members, rejected);
         }
         return end;
     }
 
     private Applied applyEntry(Entry entry) {
         Applied result = tracer.apply(state, entry);
-        if (gate != null) {
-            gate.endEntry();
-        }
+        guard.endEntry();
         cost.onApplied(entry, state.hasAppliedBulk());
         // Clears the interrupt flag. Batches differ between replicas, so no command may see one left by another.
         Thread.interrupted();
         last = entry.id();
         collectNotices();
         members = entry.kind() == EntryKind.CONFIG ? entry.payload() : members;
-        if (detector != null) {
-            detector.onApplied(entry, result, state);
-        }
+        comparison.onApplied(entry, result, state);
         onApplied(entry, result);
         return result;
     }
@@ -250,7 +238,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      * Discards the pending output of a failed batch, and stops the group. The handler's state stays dirty (partly
      * changed) until it is loaded again.
      */
-    private void discardBatch(ApplyGate guard, List<Entry> entries, WriteFailedException failure) {
+    private void discardBatch(List<Entry> entries, WriteFailedException failure) {
         state.halt(failure.detail());
         published.clear();
         StateReplay.discardBatch(handler);
@@ -258,19 +246,23 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /** Lets a write that fails stop this group instead of the node. Call before the first entry is applied. */
-    public void guardWith(ApplyGate guard) {
-        gate = guard;
-        loader.decidedBy(guard::decision);
+    public void guardWith(ApplyGate gate) {
+        guard = gate;
+        loader.decidedBy(gate::decision);
     }
 
     /** Returns the gate that stops this group at a failed write, or null if such a write halts the node. */
     public @Nullable ApplyGate gate() {
-        return gate;
+        return guard instanceof ApplyGate gate ? gate : null;
+    }
+
+    ApplyGuard guard() {
+        return guard;
     }
 
     /** Returns whether the state holds the partial effects of a failed write, so that it must not be read or saved. */
     boolean isDirty() {
-        return gate != null && gate.isDirty();
+        return guard.isDirty();
     }
 
     @Override
@@ -285,19 +277,13 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     /** Publishes a state that was loaded or rebuilt up to the last entry. Call under the exclusive lock. */
     void replace(ReplicatedState loaded) {
         state = loaded;
-        if (detector != null) {
-            detector.onRestored(state.logMillis());
-        }
-        if (gate != null) {
-            gate.onClean(state.applied(), state.releases().runsActiveRelease());
-        }
+        comparison.onRestored(state.logMillis());
+        guard.onClean(state.applied(), state.releases().runsActiveRelease());
         publish();
     }
 
     void onReplaced(long index) {
-        if (detector != null) {
-            detector.onReplaced(index);
-        }
+        comparison.onReplaced(index);
     }
 
     /** Called under the exclusive lock after each entry. */
@@ -560,11 +546,16 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     /** Makes this replica compare state hashes with its peers. Call before the first entry is applied. */
     public void compareWithPeers(DivergenceContext context) {
-        detector = new DivergenceDetector(context, this);
+        comparison = new DivergenceDetector(context, this);
     }
 
+    /** Returns the detector, or null if this replica is not compared. */
     public @Nullable DivergenceDetector detector() {
-        return detector;
+        return comparison instanceof DivergenceDetector detector ? detector : null;
+    }
+
+    Comparison comparison() {
+        return comparison;
     }
 
     /**
@@ -572,7 +563,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      * for the comparison. Thread-safe.
      */
     public boolean isCompared(long index, long receiver) {
-        return detector == null || !standing().isAvailable() || detector.clears(Math.min(index, applied), receiver);
+        return !standing().isAvailable() || comparison.clears(Math.min(index, applied), receiver);
     }
 
     @Override
@@ -581,12 +572,12 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     boolean isDiverged() {
-        return detector != null && detector.isQuarantined();
+        return comparison.isQuarantined();
     }
 
     /** Describes how this replica differs from its peers, or returns null if it does not. */
     public @Nullable String divergence() {
-        return detector == null ? null : detector.difference();
+        return comparison.difference();
     }
 
     @Override

@@ -230,7 +230,7 @@ public final class SnapshotScheduler {
         double share = due.phase.share(due.progress.size);
         boolean outgrown = due.bytes >= share * Math.max(RATIO_BYTES_MIN, config.logRatio() * due.progress.size);
         return due.bytes >= share * config.bytes()
-                || (outgrown && !due.state.none())
+                || (outgrown && !due.state.isWitness())
                 || due.entries >= share * config.entries();
     }
 
@@ -331,7 +331,7 @@ public final class SnapshotScheduler {
     private boolean isCheap(Due due) {
         return due.progress.size + due.bytes < CHEAP_STATE_BYTES
                 && groups.size() <= CHEAP_GROUPS_MAX
-                && !due.state.none();
+                && !due.state.isWitness();
     }
 
     boolean hasUnsent() {
@@ -447,7 +447,7 @@ public final class SnapshotScheduler {
             due.progress.copy.release();
             return;
         }
-        due.progress.retain = due.state.none() ? due.entries : Math.min(due.entries, config.retain());
+        due.progress.retain = due.state.isWitness() ? due.entries : Math.min(due.entries, config.retain());
         due.begin(now, written);
         if (skipped) {
             return;

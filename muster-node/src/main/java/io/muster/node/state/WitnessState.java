@@ -39,7 +39,7 @@ public final class WitnessState extends GroupStateMachine {
     }
 
     @Override
-    public boolean none() {
+    public boolean isWitness() {
         return true;
     }
 
