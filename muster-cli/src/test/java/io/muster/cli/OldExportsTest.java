@@ -5,7 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.ApplyContext;
 import io.muster.Sensitive;
 import io.muster.StateMachine;
+import io.muster.cli.ImportVerbTest.Cart;
+import io.muster.cli.ImportVerbTest.Login;
+import io.muster.cli.ImportVerbTest.SavedCart;
 import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.entity.Entities;
+import io.muster.service.entity.EntityType;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -38,6 +43,7 @@ class OldExportsTest {
             Optional.of(Duration.ofMinutes(90)),
             Map.of(KEPT, List.of(DayOfWeek.MONDAY)),
             "4111");
+    private static final Login LOGIN = new Login(Map.of("id", 42L, "credit", new BigDecimal("19.90"), "visits", 3));
 
     record Seat(String row, int number) {}
 
@@ -72,12 +78,69 @@ class OldExportsTest {
                 cluster.on("n1").add("screws", -1);
                 Path file = Files.createDirectories(FILES).resolve(release + ".jsonl");
                 cluster.muster("export", "--unmasked", file.toString());
+                recordParts(cluster, Files.createDirectories(FILES.resolve(release)));
             }
         }
     }
 
+    /** Adds the data that only an import restores, and records the file of each verb that exports a part. */
+    private static void recordParts(TestCluster cluster, Path files) {
+        cluster.muster("beans", "export", "Orders", files.resolve("bean.json").toString());
+        logins(cluster).put("s1", LOGIN);
+        cluster.on("n1").services.collections().list("list", String.class).addAll(List.of("a", "b", "a"));
+        carts(cluster).get("ann").add(250);
+        for (String name : List.of("logins", "list")) {
+            cluster.muster(
+                    "collections",
+                    "export",
+                    name,
+                    files.resolve(name + ".jsonl").toString());
+        }
+        cluster.muster("entities", "export", "cart", files.resolve("cart.jsonl").toString());
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = "d479194e")
+    @ValueSource(strings = "465c704d")
+    void theExportsOfPartsAreImported(String release, @TempDir Path directory) {
+        Path files = FILES.resolve(release);
+        try (TestCluster cluster = new TestCluster(directory, "n1")) {
+            var unused = start(cluster);
+            Map<String, Login> logins = logins(cluster);
+            Entities<Cart> carts = carts(cluster);
+            for (String name : List.of("logins", "list", "cart")) {
+                cluster.muster("import", files.resolve(name + ".jsonl").toString());
+            }
+            cluster.muster(
+                    "beans",
+                    "call",
+                    "Orders",
+                    "apply",
+                    "--from",
+                    files.resolve("bean.json").toString());
+            assertEquals(Map.of("s1", LOGIN), Map.copyOf(logins));
+            assertEquals(
+                    List.of("a", "b", "a"),
+                    List.copyOf(cluster.on("n1").services.collections().list("list", String.class)));
+            assertEquals(251, carts.get("ann").add(1));
+            assertEquals(
+                    "{\"item\":\"nails\",\"amount\":" + Long.MAX_VALUE + "}",
+                    cluster.muster("beans", "get", "Orders.items", "nails").replaceAll("\\s", ""));
+        }
+    }
+
+    private static Map<String, Login> logins(TestCluster cluster) {
+        return cluster.on("n1").services.collections().map("logins", String.class, Login.class);
+    }
+
+    private static Entities<Cart> carts(TestCluster cluster) {
+        return cluster.on("n1")
+                .services
+                .entities()
+                .register(EntityType.builder("cart", Cart.class, SavedCart::new).build());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"d479194e", "465c704d"})
     void anExportIsPutBackWholeAndExportedAlike(String release, @TempDir Path directory) throws IOException {
         Path file = FILES.resolve(release + ".jsonl");
         try (TestCluster cluster = new TestCluster(directory, "n1")) {

@@ -75,7 +75,7 @@ class DeploymentIT {
 
     @Test
     void aClusterWithTheKeyKeepsItsReleases() throws Exception {
-        run(onVersion("4539715e", BankBuilds.WITH_KEY), () -> {
+        run(onVersion(Releases.PREVIOUS, BankBuilds.WITH_KEY), () -> {
             rollOut("Muster upgraded", BankBuilds.WITH_KEY, () -> {}, () -> {});
             changeRule();
         });
@@ -83,7 +83,7 @@ class DeploymentIT {
 
     @Test
     void aClusterWithReleasesByDefaultIsUpgradedAndThenTakesADeployment() throws Exception {
-        run(onVersion("775dac3b", BankBuilds.WITHOUT_KEY), () -> {
+        run(onVersion(Releases.PREVIOUS, BankBuilds.WITHOUT_KEY), () -> {
             rollOut("Muster upgraded", BankBuilds.WITHOUT_KEY, () -> {}, () -> {});
             changeRule();
         });

@@ -78,7 +78,7 @@ class RecoveryIT {
     @ParameterizedTest
     @ValueSource(strings = {"off", "auto"})
     void aWriteThatFailsDuringAnUpgradeFailsAlone(String release) throws Exception {
-        Path old = jar("names", ReleasedExample.jar("775dac3b"));
+        Path old = jar("names", ReleasedExample.jar(Releases.PREVIOUS));
         Path current = jar("names", CURRENT);
         for (String id : List.of("n1", "n2", "n3")) {
             Files.createSymbolicLink(directory.resolve(id + ".jar"), old);

@@ -22,14 +22,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the program {@code limits} with default settings and a small heap on the last two releases and on this build.
- * What a release has accepted or kept without running out of memory, this build must accept and keep too.
+ * Runs the program {@code limits} with default settings and a small heap on the previous release and on this build.
+ * What the release has accepted or kept without running out of memory, this build must accept and keep too.
  *
- * <p>Each run offers less than the heap budget. Beyond it this build refuses work, whereas 6b11f25f had no budget.
+ * <p>Each run offers less than the heap budget.
  */
 @Tag("deep")
 class ReleasedLimitsIT {
-    private static final List<String> RELEASES = Releases.ALL.subList(0, 2);
     private static final String CURRENT = "current";
     private static final Map<String, Path> JARS = new TreeMap<>();
 
@@ -41,9 +40,9 @@ class ReleasedLimitsIT {
         ReleasedProgram.copyMain(Path.of("src/test/resources/programs/limits"), sources);
         ReleasedProgram program = ReleasedProgram.compile(sources);
         JARS.put(CURRENT, program.jar(CURRENT, "limits.Main"));
-        for (String release : RELEASES) {
-            JARS.put(release, program.jar(release, "limits.Main", ReleasedExample.jar(release)));
-        }
+        JARS.put(
+                Releases.PREVIOUS,
+                program.jar(Releases.PREVIOUS, "limits.Main", ReleasedExample.jar(Releases.PREVIOUS)));
     }
 
     /**
@@ -68,18 +67,14 @@ class ReleasedLimitsIT {
         }
         Map<String, Integer> current = runs.get(CURRENT).get();
         List<String> losses = new ArrayList<>();
-        boolean compared = false;
-        for (String release : RELEASES) {
-            Map<String, Integer> counts = runs.get(release).get();
-            compared |= !counts.isEmpty();
-            counts.forEach((what, count) -> {
-                if (current.getOrDefault(what, 0) < count) {
-                    losses.add(what + ": " + count + " by " + release + ", now " + current.getOrDefault(what, 0));
-                }
-            });
-        }
+        Map<String, Integer> released = runs.get(Releases.PREVIOUS).get();
+        released.forEach((what, count) -> {
+            if (current.getOrDefault(what, 0) < count) {
+                losses.add(what + ": " + count + " by the release, now " + current.getOrDefault(what, 0));
+            }
+        });
         assertFalse(current.isEmpty(), "this build has run out of memory; see " + directory);
-        assertTrue(compared, "both releases have run out of memory: offer less");
+        assertFalse(released.isEmpty(), "the release has run out of memory: offer less");
         assertEquals(List.of(), losses, steps);
     }
 

@@ -14,12 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compiles the programs of each release, unchanged, against this build, and runs them and their own tests. */
+/** Compiles the programs of the previous release, unchanged, against this build, and runs them and their own tests. */
 @Tag("deep")
 class ReleasedProgramsIT {
     private static final String EXAMPLE = "muster-helidon-example";
@@ -48,7 +47,7 @@ class ReleasedProgramsIT {
     private static final List<String> LIBRARIES =
             List.of("muster-node", "muster-testing", "muster-services", "muster-cdi");
 
-    /** The tests of the libraries that use only the API and read no file of the checkout. A release may lack some. */
+    /** The tests of the libraries that use only the API and read no file of the checkout. */
     private static final Set<String> API_TESTS = Set.of(
             "AnswerTest",
             "ApplicationExceptionsTest",
@@ -82,12 +81,8 @@ class ReleasedProgramsIT {
             "VoidedCommandTest",
             "WorkflowBindingTest");
 
-    /** The tests that expect a wrong result, as {@code COMMIT Class#method}, each with that result. */
-    private static final Map<String, String> CORRECTED = Map.of(
-            "2c77144 PlantedViolationTest#explanationShowsTheLongestOrderedBeginningAndWhatFitsNowhere",
-            "the explanation called the linearizable prefix a 'beginning that has an order'",
-            "2c77144 PlantedViolationTest#definiteFailureThatAppearsIsFoundAndNamed",
-            "the explanation said that a history 'would fit' where it meant 'would be linearizable'");
+    /** The tests, as {@code Class#method}, that expect what has changed, each with its step in the changelog. */
+    private static final Map<String, String> CHANGED = Map.of();
 
     /** This test was written for SmallRye Config, and does not deploy with the Helidon Config of this module. */
     private static final String NEEDS_SMALLRYE =
@@ -111,14 +106,9 @@ class ReleasedProgramsIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path root;
 
-    static List<String> releases() {
-        return Releases.newest(Releases.ALL.size());
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void theExamplePassesItsOwnTests(String release) throws Exception {
-        GitHistory.extract(release, EXAMPLE, root);
+    @Test
+    void theExamplePassesItsOwnTests() throws Exception {
+        GitHistory.extract(Releases.PREVIOUS, EXAMPLE, root);
         for (String source : NOT_PROGRAMS) {
             Files.deleteIfExists(root.resolve(EXAMPLE).resolve("src/test/java").resolve(source));
         }
@@ -126,13 +116,12 @@ class ReleasedProgramsIT {
         Files.copy(Path.of("..", CLI), root.resolve(CLI));
         ReleasedProgram example = ReleasedProgram.compile(root.resolve(EXAMPLE));
         example.jarWithLibraries(EXAMPLE, "io.muster.example.Main");
-        example.test(leftOut(release));
+        example.test(leftOut());
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void theTestsThatUseOnlyTheApiPass(String release) throws Exception {
-        GitHistory.extract(release, "*/src/test/java/*", root);
+    @Test
+    void theTestsThatUseOnlyTheApiPass() throws Exception {
+        GitHistory.extract(Releases.PREVIOUS, "*/src/test/java/*", root);
         List<Path> roots = LIBRARIES.stream()
                 .map(module -> root.resolve(module).resolve("src/test/java"))
                 .toList();
@@ -141,29 +130,21 @@ class ReleasedProgramsIT {
             tests.addAll(ReleasedProgram.filesIn(sources));
         }
         tests.removeIf(file -> !API_TESTS.contains(file.getFileName().toString().replace(".java", "")));
-        ReleasedProgram.test(root, tests, roots, leftOut(release));
+        ReleasedProgram.test(root, tests, roots, leftOut());
     }
 
-    private static List<String> leftOut(String release) {
+    private static List<String> leftOut() {
         List<String> tests = new ArrayList<>(List.of(NEEDS_SMALLRYE));
-        CORRECTED.keySet().stream()
-                .filter(test -> test.startsWith(release + " "))
-                .forEach(test -> tests.add(test.substring(release.length() + 1)));
+        tests.addAll(CHANGED.keySet());
         if (!Boolean.getBoolean("muster.programs.all")) {
             tests.addAll(LONG);
         }
         return tests;
     }
 
-    /** The first release has no archetype. */
-    static List<String> releasesWithArchetype() {
-        return Releases.newest(Releases.ALL.size() - 1);
-    }
-
-    @ParameterizedTest
-    @MethodSource("releasesWithArchetype")
-    void theGeneratedServiceKeepsItsWritesAndKeysWhenItsLeaderIsKilled(String release) throws Exception {
-        Path jar = ReleasedProgram.compile(generate(release)).jar("service", "io.helidon.Main");
+    @Test
+    void theGeneratedServiceKeepsItsWritesAndKeysWhenItsLeaderIsKilled() throws Exception {
+        Path jar = ReleasedProgram.compile(generate()).jar("service", "io.helidon.Main");
         List<String> command = ProcessCluster.javaJar(jar, "-XX:TieredStopAtLevel=1");
         try (ProcessCluster cluster = ProcessCluster.startWithoutProxies(3, root.resolve("nodes"), command)) {
             try {
@@ -183,8 +164,8 @@ class ReleasedProgramsIT {
     }
 
     /** Fills in the template as the archetype does for Helidon. */
-    private Path generate(String release) throws IOException, InterruptedException {
-        GitHistory.extract(release, TEMPLATE, root);
+    private Path generate() throws IOException, InterruptedException {
+        GitHistory.extract(Releases.PREVIOUS, TEMPLATE, root);
         Path service = root.resolve(TEMPLATE);
         for (Path file : ReleasedProgram.filesIn(service.resolve("src"))) {
             Files.writeString(

@@ -15,14 +15,28 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the data directories of whole applications as releases wrote them: bean snapshots and a created group. */
+/**
+ * Opens the data directories of whole applications as each release left them at an orderly stop: bean snapshots and a
+ * created group.
+ */
 @Tag("slow")
 class OldDirectoriesTest {
     @TempDir
     Path root;
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-1.zip", "775dac3b/beans.zip", "6b11f25f/beans.zip", "d479194e/beans.zip"})
+    @ValueSource(
+            strings = {
+                "format-1.zip",
+                "2c77144/beans.zip",
+                "f885d297/beans.zip",
+                "674c547d/beans.zip",
+                "4539715e/beans.zip",
+                "775dac3b/beans.zip",
+                "6b11f25f/beans.zip",
+                "d479194e/beans.zip",
+                "465c704d/beans.zip"
+            })
     void snapshotsAndLogOpenWhole(String archive) throws IOException {
         Archives.unpack(archive, root);
         try (Container container = ReleasedData.beans(root)) {

@@ -66,7 +66,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d"})
     void thePromisesKeepAReplayFromRunningTheVoidedWrite(String commit) throws IOException {
         unpack(commit + "/journal-log.zip");
         try (ReleasedJournal cluster = new ReleasedJournal(root, 3)) {
@@ -79,7 +79,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d"})
     void theLogAloneKeepsTheWriteVoid(String commit) throws IOException {
         unpack(commit + "/journal-log.zip");
         for (String node : NODES) {
@@ -94,7 +94,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d"})
     void theActiveReleaseContinuesFromItsSnapshots(String commit) throws IOException {
         unpack(commit + "/journal-stopped.zip");
         try (ReleasedJournal cluster = new ReleasedJournal(root, 3)) {
@@ -108,7 +108,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d"})
     void anotherReleaseTakesOverAfterAnOrderlyStop(String commit) throws IOException {
         unpack(commit + "/journal-stopped.zip");
         List<Path> records = stopRecords();
@@ -135,7 +135,9 @@ class OldReleasesTest {
         "6b11f25f, v2",
         "6b11f25f, v3",
         "d479194e, v2",
-        "d479194e, v3"
+        "d479194e, v3",
+        "465c704d, v2",
+        "465c704d, v3"
     })
     void aBackupIsRestoredForItsReleaseAndForAnother(String commit, String version) throws IOException {
         unpack(commit + "/journal-backup.zip");
@@ -156,7 +158,9 @@ class OldReleasesTest {
                 "6b11f25f/diary-stopped.zip",
                 "6b11f25f/diary-backup.zip",
                 "d479194e/diary-stopped.zip",
-                "d479194e/diary-backup.zip"
+                "d479194e/diary-backup.zip",
+                "465c704d/diary-stopped.zip",
+                "465c704d/diary-backup.zip"
             })
     void aNewBuildOfABeanTakesOverWithoutRepeatingItsMigration(String archive) throws IOException {
         unpack(archive);
@@ -177,7 +181,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"775dac3b", "6b11f25f", "d479194e"})
+    @ValueSource(strings = {"775dac3b", "6b11f25f", "d479194e", "465c704d"})
     void aPreparedSwitchEndsWithThePrecopyAndTheChangesInItsLog(String commit) throws IOException {
         unpack(commit + "/prices-prepared.zip");
         AtomicInteger patches = new AtomicInteger();

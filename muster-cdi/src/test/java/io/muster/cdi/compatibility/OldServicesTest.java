@@ -97,7 +97,10 @@ class OldServicesTest {
         "6b11f25f/compressed.zip, true",
         "d479194e/log.zip, false",
         "d479194e/snapshots.zip, true",
-        "d479194e/compressed.zip, true"
+        "d479194e/compressed.zip, true",
+        "465c704d/log.zip, false",
+        "465c704d/snapshots.zip, true",
+        "465c704d/compressed.zip, true"
     })
     void aClusterFinishesTheWorkInItsDirectories(String archive, boolean snapshots) throws Exception {
         unpack(archive);
@@ -127,7 +130,9 @@ class OldServicesTest {
         "6b11f25f/backup.zip",
         "6b11f25f/encrypted-backup.zip",
         "d479194e/backup.zip",
-        "d479194e/encrypted-backup.zip"
+        "d479194e/encrypted-backup.zip",
+        "465c704d/backup.zip",
+        "465c704d/encrypted-backup.zip"
     })
     void aRestoredNodeFinishesTheWorkInItsBackup(String archive) throws Exception {
         unpack(archive);
@@ -150,7 +155,8 @@ class OldServicesTest {
         "4539715e/backup.zip",
         "775dac3b/backup.zip",
         "6b11f25f/backup.zip",
-        "d479194e/backup.zip"
+        "d479194e/backup.zip",
+        "465c704d/backup.zip"
     })
     void theTestKitLoadsEveryServiceOfABackup(String archive) throws IOException {
         unpack(archive);
@@ -176,7 +182,9 @@ class OldServicesTest {
         "6b11f25f/log.zip",
         "6b11f25f/snapshots.zip",
         "d479194e/log.zip",
-        "d479194e/snapshots.zip"
+        "d479194e/snapshots.zip",
+        "465c704d/log.zip",
+        "465c704d/snapshots.zip"
     })
     void aChangeStreamDeliversEachWaitingEventOnce(String archive) throws IOException {
         unpack(archive);
@@ -202,7 +210,9 @@ class OldServicesTest {
         "6b11f25f/log.zip",
         "6b11f25f/snapshots.zip",
         "d479194e/log.zip",
-        "d479194e/snapshots.zip"
+        "d479194e/snapshots.zip",
+        "465c704d/log.zip",
+        "465c704d/snapshots.zip"
     })
     void aFullShardKeepsTheSameResultsAndReceipts(String archive) throws IOException {
         unpack(archive);
@@ -220,7 +230,9 @@ class OldServicesTest {
         "6b11f25f/log.zip",
         "6b11f25f/snapshots.zip",
         "d479194e/log.zip",
-        "d479194e/snapshots.zip"
+        "d479194e/snapshots.zip",
+        "465c704d/log.zip",
+        "465c704d/snapshots.zip"
     })
     void anOldFailureCanBeRepairedAndADroppedOneStaysListed(String archive) throws Exception {
         unpack(archive);
@@ -236,7 +248,9 @@ class OldServicesTest {
         "6b11f25f/log.zip",
         "6b11f25f/snapshots.zip",
         "d479194e/log.zip",
-        "d479194e/snapshots.zip"
+        "d479194e/snapshots.zip",
+        "465c704d/log.zip",
+        "465c704d/snapshots.zip"
     })
     void anOldFailureKeepsItsTimeAndItsRetention(String archive) throws Exception {
         unpack(archive);
@@ -246,7 +260,14 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"6b11f25f/log.zip", "6b11f25f/snapshots.zip", "d479194e/log.zip", "d479194e/snapshots.zip"})
+    @CsvSource({
+        "6b11f25f/log.zip",
+        "6b11f25f/snapshots.zip",
+        "d479194e/log.zip",
+        "d479194e/snapshots.zip",
+        "465c704d/log.zip",
+        "465c704d/snapshots.zip"
+    })
     void aFollowUpRunsAndARejectionExpires(String archive) throws IOException {
         unpack(archive);
         try (ReleasedLevel6 shard = new ReleasedLevel6(root, false)) {
@@ -255,7 +276,12 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"d479194e/club-log.zip", "d479194e/club-snapshots.zip"})
+    @CsvSource({
+        "d479194e/club-log.zip",
+        "d479194e/club-snapshots.zip",
+        "465c704d/club-log.zip",
+        "465c704d/club-snapshots.zip"
+    })
     void workFromWritesHappensOnceAndKeepsItsRandomValues(String archive) throws Exception {
         unpack(archive);
         try (ReleasedClub club = new ReleasedClub(root)) {
@@ -264,7 +290,7 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource("d479194e/club-snapshots.zip")
+    @CsvSource({"d479194e/club-snapshots.zip", "465c704d/club-snapshots.zip"})
     void aRetainedHistoryIsListedAndRewound(String archive) throws Exception {
         unpack(archive);
         try (ReleasedClub club = new ReleasedClub(root)) {
@@ -276,12 +302,24 @@ class OldServicesTest {
     @CsvSource({
         "d479194e/budget-log.zip, 1GiB",
         "d479194e/budget-log.zip, 16MiB",
-        "d479194e/budget-snapshots.zip, 16MiB"
+        "d479194e/budget-snapshots.zip, 16MiB",
+        "465c704d/budget-log.zip, 1GiB",
+        "465c704d/budget-log.zip, 16MiB",
+        "465c704d/budget-snapshots.zip, 16MiB"
     })
     void aFullBudgetKeepsTheSameDataInTheSameHeapAndInALargerOne(String archive, String heap) throws IOException {
         unpack(archive);
         try (ReleasedBudget budget = new ReleasedBudget(root, heap)) {
             assertEquals(facts, budget.contents());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"465c704d/level8-log.zip", "465c704d/level8-snapshots.zip", "465c704d/level8-stopped.zip"})
+    void movedJobsSharedCausesAndInterruptedRunsAreKept(String archive) throws Exception {
+        unpack(archive);
+        try (ReleasedLevel8 data = new ReleasedLevel8(root, false)) {
+            data.finish(facts);
         }
     }
 

@@ -195,6 +195,11 @@ final class ReleasedClub implements AutoCloseable {
     }
 
     private String call(String method, String target, String body) throws IOException {
+        return call(api, method, target, body);
+    }
+
+    /** Calls the management API as an administrator, and returns the body of its successful response. */
+    static String call(ManagementApi api, String method, String target, String body) throws IOException {
         String[] parts = target.split("\\?", 2);
         ApiResponse response = api.handle(new ApiRequest(
                 method,

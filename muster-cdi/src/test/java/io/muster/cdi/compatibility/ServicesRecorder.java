@@ -107,6 +107,7 @@ public final class ServicesRecorder {
         }
         ReleasedClub.record(work.resolve("club"), Path.of(arguments[0]));
         ReleasedBudget.record(work.resolve("budget"), Path.of(arguments[0]));
+        ReleasedLevel8.record(work.resolve("level8"), Path.of(arguments[0]));
     }
 
     private static void recordAndHalt(Path work, String form) throws Exception {
@@ -182,7 +183,7 @@ public final class ServicesRecorder {
         recordWorkflows(node.workflows());
         level3.record(cluster);
         level4.record(node, facts);
-        facts.put("level", "7");
+        facts.put("level", "8");
         await("three calls block", () -> code.keys.size() == 3);
         facts.putAll(code.keys);
         facts.put("placement", cluster.placement());
