@@ -5,6 +5,8 @@ import io.muster.ClusterStatus;
 import io.muster.apply.IdempotencyKeys;
 import io.muster.apply.KeyBudget;
 import io.muster.log.LogStats;
+import io.muster.log.LogStore;
+import io.muster.node.call.CallLimiter;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.divergence.DiscardedValues;
 import io.muster.node.divergence.DivergenceDetector;
@@ -29,19 +31,25 @@ import java.util.function.LongSupplier;
 /** Collects the current values of all metrics of a node, on the caller's thread. */
 final class MetricsCollector {
     private final NodeComponents parts;
+    private final CallLimiter admission;
+    private final LogStore log;
     private final Map<String, LongSupplier> gauges;
 
-    MetricsCollector(NodeComponents parts, Transport transport, NodeContext context, NodeNetwork network) {
+    MetricsCollector(
+            NodeComponents parts, Transport transport, NodeNetwork network, CallLimiter admission, LogStore log) {
         this.parts = parts;
+        this.admission = admission;
+        this.log = log;
+        NodeContext context = parts.context();
         this.gauges = gauges(transport, context.failureDetector());
         gauges.putAll(network.gauges());
         gauges.put("muster_clients_connected", context.clients()::count);
         gauges.put("muster_failures_tolerated", this::failuresTolerated);
-        KeyBudget keys = parts.counters().keyBudget();
+        KeyBudget keys = context.metrics().keyBudget();
         keys.cover(() -> parts.groups().values().stream()
                 .map(group -> group.state().keys())
                 .toList());
-        parts.counters().telemetry().measureKeys(name -> Optional.ofNullable(
+        context.metrics().telemetry().measureKeys(name -> Optional.ofNullable(
                         parts.groups().get(name))
                 .map(group -> group.state().keys()));
         gauges.put("muster_idempotency_budget_bytes", keys::maxBytes);
@@ -65,18 +73,18 @@ final class MetricsCollector {
     }
 
     SortedMap<String, Long> collect() {
-        SortedMap<String, Long> values = new TreeMap<>(parts.counters().values());
+        SortedMap<String, Long> values = new TreeMap<>(parts.context().metrics().values());
         gauges.forEach((name, gauge) -> values.put(name, gauge.getAsLong()));
-        LogStats stats = parts.log().stats();
+        LogStats stats = log.stats();
         values.put("muster_log_appends_total", stats.entries());
         values.put("muster_log_bytes_total", stats.bytes());
         values.put("muster_log_syncs_total", stats.forces());
         values.put("muster_log_segments", stats.segments());
         values.put("muster_log_segments_gone_total", stats.segmentsGone());
         values.put("muster_log_reads_total", stats.entriesRead());
-        values.put("muster_inflight_bytes", parts.admission().bytes());
-        values.put("muster_queue_length", (long) parts.admission().calls());
-        values.merge("muster_overload_refused_total", parts.admission().refused(), Long::sum);
+        values.put("muster_inflight_bytes", admission.bytes());
+        values.put("muster_queue_length", (long) admission.calls());
+        values.merge("muster_overload_refused_total", admission.refused(), Long::sum);
         values.put("muster_groups_active", (long) parts.groups().size());
         parts.groups().forEach((name, localGroup) -> add(values, name, localGroup));
         addPeerLag(values);
@@ -92,7 +100,7 @@ final class MetricsCollector {
         for (Status status : parts.statuses()) {
             status.peers().forEach(peer -> lags.merge(peer.peer(), status.last() - peer.match(), Math::max));
         }
-        parts.knownMembers().members().forEach((key, member) -> {
+        parts.context().knownMembers().members().forEach((key, member) -> {
             if (!member.id().equals(parts.config().node().id())) {
                 values.put("muster_raft_peer_lag_entries{peer=\"" + member.id() + "\"}", lags.getOrDefault(key, 0L));
             }
@@ -134,7 +142,7 @@ final class MetricsCollector {
         values.put("muster_idempotency_bytes" + label, keys.bytes());
         values.put(
                 "muster_idempotency_fill_ppm" + label,
-                keys.bytes() * 1_000_000 / parts.counters().keyBudget().maxBytes());
+                keys.bytes() * 1_000_000 / parts.context().metrics().keyBudget().maxBytes());
         values.put("muster_idempotency_evicted_total" + label, keys.evicted());
         values.put("muster_sessions_active" + label, (long) localGroup.state().sessions());
         values.put(

@@ -8,33 +8,23 @@ import io.muster.Group;
 import io.muster.Host;
 import io.muster.Requests;
 import io.muster.codes.NodeCodes;
-import io.muster.duty.Mailbox;
-import io.muster.duty.Worker;
 import io.muster.node.admin.Administrator;
-import io.muster.node.admin.MembershipRequests;
-import io.muster.node.admin.ShardMover;
 import io.muster.node.admin.TemporaryMembers;
-import io.muster.node.backup.RemoteSnapshots;
-import io.muster.node.backup.SnapshotLender;
-import io.muster.node.backup.WritePauses;
+import io.muster.node.call.CallLimiter;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
-import io.muster.node.divergence.DivergenceDetector;
+import io.muster.node.events.EventHub;
 import io.muster.node.groups.LocalGroup;
-import io.muster.node.groups.ShardDirectory;
-import io.muster.node.loop.NodeLoop;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.peer.MemberInfo;
-import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.node.shutdown.EarlySnapshots;
 import io.muster.node.shutdown.QuorumHold;
 import io.muster.node.shutdown.StoppingPeers;
-import io.muster.node.state.Applier;
+import io.muster.node.shutdown.ThreadShutdown;
 import io.muster.node.telemetry.NodeHealth;
 import io.muster.node.telemetry.NodeLogger;
-import io.muster.node.threads.NodeThreads;
 import io.muster.raft.Membership;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
@@ -43,17 +33,14 @@ import io.muster.spi.Telemetry;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** A running node: implements the node API and shuts the components down in order. */
 final class NodeRuntime implements RunningNode {
@@ -61,10 +48,7 @@ final class NodeRuntime implements RunningNode {
     /** The fraction of the shutdown timeout that is spent waiting for calls in flight. */
     private static final double DRAIN = 0.7;
 
-    private static final long POLL_NANOS = 1_000_000;
-
     private final NodeComponents parts;
-    private final Mailbox<LoopRequest> loop;
     private final Requests requests;
     private final MetricsCollector metrics;
     private final NodeHealth health;
@@ -74,34 +58,32 @@ final class NodeRuntime implements RunningNode {
     private final NodeNetwork network;
     private final Administrator administration;
     private final TemporaryMembers temporaryMembers;
+    private final EventHub events;
+    private final CallLimiter admission;
+    private final ThreadShutdown threadShutdown;
     private final AtomicBoolean closing = new AtomicBoolean();
 
     NodeRuntime(
             NodeComponents parts,
-            NodeLoop nodeLoop,
-            Requests requests,
+            NodeWiring.Shared shared,
             MetricsCollector metrics,
-            Host host,
-            @Nullable ShardDirectory directory,
-            NodeNetwork network) {
-        this.network = network;
-        this.requests = requests;
-        this.host = host;
+            Administrator administration,
+            TemporaryMembers temporaryMembers,
+            CallLimiter admission,
+            ThreadShutdown threadShutdown) {
+        this.network = shared.network();
+        this.requests = shared.requests();
+        this.host = shared.host();
+        this.events = shared.events();
         this.parts = parts;
         this.metrics = metrics;
-        this.loop = nodeLoop.requests();
-
-        WritePauses pauses = new WritePauses(parts, loop);
-        new SnapshotLender(parts, loop, host, pauses).serve(requests);
-        RemoteSnapshots snapshots = new RemoteSnapshots(parts, requests, pauses);
-        ShardMover mover = new ShardMover(parts, loop, directory);
-        MembershipRequests members = new MembershipRequests(parts, loop, mover);
-        this.administration = new Administrator(parts, loop, mover, members, snapshots);
-        this.temporaryMembers = new TemporaryMembers(parts, requests, host, members::removeTemporary);
-        temporaryMembers.start();
+        this.administration = administration;
+        this.temporaryMembers = temporaryMembers;
+        this.admission = admission;
+        this.threadShutdown = threadShutdown;
         this.health = parts.health();
-        this.earlySnapshots = new EarlySnapshots(parts, loop, closing::get);
-        parts.events().describe(id(), List.copyOf(parts.table().staticGroups().keySet()));
+        this.earlySnapshots = new EarlySnapshots(parts, closing::get);
+        events.describe(id(), List.copyOf(parts.table().staticGroups().keySet()));
         this.stoppingPeers = new StoppingPeers(requests, parts.environment(), health::isStopAnnounced);
     }
 
@@ -186,7 +168,7 @@ final class NodeRuntime implements RunningNode {
 
     @Override
     public AutoCloseable listen(Consumer<ClusterEvent> listener) {
-        return parts.events().listen(listener);
+        return events.listen(listener);
     }
 
     @Override
@@ -196,7 +178,7 @@ final class NodeRuntime implements RunningNode {
 
     @Override
     public Telemetry telemetry() {
-        return parts.counters().telemetry();
+        return parts.context().metrics().telemetry();
     }
 
     @Override
@@ -226,20 +208,20 @@ final class NodeRuntime implements RunningNode {
                                     localGroup -> changesVoters(status(localGroup)) && !parts.isAbandoned(localGroup)),
                     drained);
         }
-        parts.admission().shut(health::refusal);
+        admission.shut(health::refusal);
         if (health.failure() == null) {
             // Waits for accepted calls, both local and forwarded.
             await(this::busy, drained);
             // leave() and QuorumHold have their own deadlines, so their time is added to the shutdown deadline.
             long began = parts.environment().nanoTime();
             if (!temporaryMembers.leave()) {
-                new QuorumHold(parts, loop, stoppingPeers, host).await();
+                new QuorumHold(parts, stoppingPeers, host).await();
             }
             deadline += parts.environment().nanoTime() - began;
             // A standby may have begun to prepare another release switch meanwhile.
             awaitBriefly(parts.releases()::endPreparations, deadline);
         }
-        stopThreads(deadline);
+        threadShutdown.run(deadline);
         network.close();
         health.stopped();
         parts.groups().values().forEach(localGroup -> localGroup.watches().close(health.refusal(null)));
@@ -249,9 +231,8 @@ final class NodeRuntime implements RunningNode {
     private void publishStopping() {
         parts.groups().forEach((name, localGroup) -> {
             long term = localGroup.driver().published().status().term();
-            parts.events()
-                    .publish(new ClusterEvent.NodeNotReady(
-                            name, term, id(), NodeCodes.NOT_READY + " this node is stopping"));
+            events.publish(
+                    new ClusterEvent.NodeNotReady(name, term, id(), NodeCodes.NOT_READY + " this node is stopping"));
         });
     }
 
@@ -269,7 +250,8 @@ final class NodeRuntime implements RunningNode {
             };
             if (parts.config().leadership().transferOnStop() && leads(localGroup)) {
                 led.add(localGroup);
-                if (!loop.offer(new LoopRequest.Run(() -> localGroup.driver().ask(AdminRequest.leader(0), answer)))) {
+                if (!parts.loop()
+                        .offer(new LoopRequest.Run(() -> localGroup.driver().ask(AdminRequest.leader(0), answer)))) {
                     led.remove(localGroup);
                 }
             }
@@ -324,7 +306,7 @@ final class NodeRuntime implements RunningNode {
     }
 
     private void await(BooleanSupplier busy, long until) {
-        pollUntil(() -> busy.getAsBoolean() && health.failure() == null, until);
+        threadShutdown.pollUntil(() -> busy.getAsBoolean() && health.failure() == null, until);
     }
 
     private boolean busy() {
@@ -333,87 +315,6 @@ final class NodeRuntime implements RunningNode {
                 return true;
             }
         }
-        return parts.admission().calls() > 0;
-    }
-
-    /**
-     * Stops the event loop and then the node's other threads. The data directory is unlocked only after all threads
-     * that write to the directory have ended.
-     */
-    private void stopThreads(long deadline) {
-        NodeThreads threads = parts.threads();
-        NodeMetadataWriter metadata = parts.metadata();
-        threads.loop().stop();
-        var unusedLoop = end(threads.loop(), "muster-loop", deadline);
-        threads.appliers().forEach(Worker::stop);
-        threads.maintenance().stop();
-        threads.snapshotWorker().stop();
-        threads.log().stop();
-        List<CompletableFuture<?>> writers = new ArrayList<>();
-
-        writers.add(end(threads.log(), "muster-log", deadline));
-        writers.add(end(threads.maintenance(), "muster-bg", deadline));
-        writers.add(end(threads.snapshotWorker(), "muster-snapshot", deadline));
-        threads.appliers().forEach(applier -> writers.add(end(applier, Applier.NAME, deadline)));
-        pollUntil(() -> !metadata.isDurable() && health.failure() == null, deadline);
-        CompletableFuture<?> metadataWrite = metadata.close();
-        pollUntil(() -> !metadataWrite.isDone(), deadline);
-        if (!metadataWrite.isDone()) {
-            warnStillRunning("muster-metadata");
-        }
-        writers.add(metadataWrite);
-        CompletableFuture<?> all = CompletableFuture.allOf(writers.toArray(CompletableFuture<?>[]::new));
-        if (all.isDone()) {
-            if (health.failure() == null && threads.loop().ended().isDone()) {
-                parts.releases().saveAtStop(deadline);
-                recordStop(deadline);
-            }
-            parts.release().run();
-        } else {
-            var unused = all.thenRun(parts.release());
-        }
-    }
-
-    private CompletableFuture<?> end(Worker thread, String name, long deadline) {
-        if (!thread.join(Math.max(POLL_NANOS, deadline - parts.environment().nanoTime()))) {
-            warnStillRunning(name);
-        }
-        return thread.ended();
-    }
-
-    private static void warnStillRunning(String name) {
-        LOG.log(
-                Level.WARNING,
-                () -> NodeCodes.NOT_READY + " " + name
-                        + " did not end within muster.shutdown.timeout; it keeps running");
-    }
-
-    /**
-     * Blocks the thread that is stopping the node until {@code busy} returns false or the monotonic time {@code until}
-     * is reached. An interrupt does not end the wait, and the interrupt status is preserved.
-     */
-    private void pollUntil(BooleanSupplier busy, long until) {
-        // An interrupted thread still stops the node in order. The flag is cleared so that parking does not spin.
-        boolean interrupted = Thread.interrupted();
-        while (busy.getAsBoolean() && until - parts.environment().nanoTime() > 0) {
-            parts.environment().park(this, POLL_NANOS);
-            interrupted |= Thread.interrupted();
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Records how far each group has applied, so that a start with changed code can check its replay. */
-    private void recordStop(long deadline) {
-        for (LocalGroup group : parts.table().staticGroups().values()) {
-            DivergenceDetector detector = group.state().detector();
-            if (detector != null) {
-                long left = deadline - parts.environment().nanoTime();
-                detector.recordRelease();
-                detector.replay().onStop(group.state().applied(), group.status().snapshot(), left);
-            }
-        }
-        parts.builds().save();
+        return admission.calls() > 0;
     }
 }

@@ -23,13 +23,16 @@ import io.muster.node.membership.LeaderBalancer;
 import io.muster.node.peer.AddressBook;
 import io.muster.node.peer.ConnectedClients;
 import io.muster.node.peer.FailureDetector;
+import io.muster.node.peer.KnownMembers;
 import io.muster.node.peer.MemberLabels;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.resync.Repairs;
 import io.muster.node.state.ApplyGate;
 import io.muster.node.telemetry.LogSpace;
 import io.muster.node.telemetry.NodeHealth;
 import io.muster.node.telemetry.NodeLogger;
+import io.muster.node.threads.NodeThreads;
 import io.muster.raft.Input;
 import io.muster.raft.InvariantViolation;
 import io.muster.transport.PeerAddress;
@@ -81,6 +84,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     private final AddressBook addresses;
     private final LongPredicate connected;
     private final NodeHealth health;
+    private final KnownMembers knownMembers;
     private final CallLimiter admission;
     private final EventHub events;
     // Why each group was not ready at its last check; empty if it was ready.
@@ -93,6 +97,8 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     private Iterator<Map.Entry<String, LocalGroup>> unchecked = Collections.emptyIterator();
     private final PeerAdmission peerAdmission;
     private @Nullable NodeComponents parts;
+    private @Nullable NodeThreads threads;
+    private @Nullable Repairs repairs;
     private final FailureDetector failureDetector;
     private @Nullable GroupReconciler reconciler;
     private @Nullable ShardDirectory directory;
@@ -117,6 +123,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         this.addresses = addresses;
         this.discovery = discovery;
         this.health = health;
+        this.knownMembers = context.knownMembers();
         this.admission = admission;
         this.events = events;
         boolean balances = config.get(ClusterKeys.LEADERSHIP_BALANCE);
@@ -137,12 +144,16 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
      */
     void begin(
             NodeComponents all,
+            NodeThreads ownThreads,
+            Repairs ofGroups,
             @Nullable GroupReconciler groups,
             @Nullable ShardDirectory shards,
             ClientDirectory forClients) {
         clientDirectory = forClients;
         directory = shards;
         parts = all;
+        threads = ownThreads;
+        repairs = ofGroups;
         reconciler = groups;
         peerAdmission.clockGuard().begin(all::voters, transport::send);
         failureDetector.tolerate(
@@ -155,20 +166,19 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
      * failure detector to match.
      */
     private void updateMembers(NodeComponents all, long now) {
-        all.knownMembers()
-                .follow(all.groups().values().stream()
-                        .map(localGroup -> config.client()
-                                ? localGroup.driver().placement().report().members()
-                                : localGroup.driver().published().status().membership())
-                        .toList());
+        knownMembers.follow(all.groups().values().stream()
+                .map(localGroup -> config.client()
+                        ? localGroup.driver().placement().report().members()
+                        : localGroup.driver().published().status().membership())
+                .toList());
         addresses.follow(now + 2 * config.timing().electionTimeout().toNanos());
-        failureDetector.follow(all.knownMembers().members().keySet(), this);
+        failureDetector.follow(knownMembers.members().keySet(), this);
     }
 
     @Override
     public void ticked(long now, int elapsed) {
-        followIn -= parts != null && parts.knownMembers().isOutdated() ? elapsed : 0;
-        if (parts != null && parts.knownMembers().isOutdated() && followIn <= 0) {
+        followIn -= parts != null && knownMembers.isOutdated() ? elapsed : 0;
+        if (parts != null && knownMembers.isOutdated() && followIn <= 0) {
             updateMembers(parts, now);
             // An update reads all groups, so updates are spaced out while many groups change in turn.
             followIn = parts.groups().size() / FOLLOWS_MAX;
@@ -210,7 +220,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             reconciler.tick(now);
         }
         if (parts != null) {
-            parts.counters().keyBudget().tick(now);
+            parts.context().metrics().keyBudget().tick(now);
         }
         ticks += parts == null || unchecked.hasNext() ? 0 : elapsed;
         if (parts != null && (unchecked.hasNext() || ticks % CHECK_TICKS < elapsed)) {
@@ -245,7 +255,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     private void publishLabelChanges() {
         MemberLabels labels = peerAdmission.peerRegistry().labels();
         for (long key : labels.takeChanged()) {
-            if (parts != null && parts.knownMembers().nameOf(key) != null) {
+            if (parts != null && knownMembers.nameOf(key) != null) {
                 forEachGroup((name, term, id) -> new ClusterEvent.MemberUpdated(name, term, id, labels.of(key)), key);
             }
         }
@@ -268,8 +278,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             refreshed = true;
             // A node keeps asking to join until it is a member of all groups.
             boolean joins = parts != null && peerAdmission.awaitsAdmission();
-            boolean asks =
-                    joins || (parts != null && parts.knownMembers().members().isEmpty());
+            boolean asks = joins || (parts != null && knownMembers.members().isEmpty());
             if (joins) {
                 addresses.probeAll();
             }
@@ -305,7 +314,9 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
      */
     private void checkGroup(String name, LocalGroup localGroup, long now) {
         // Checking all groups takes several ticks, so this one may have been deleted.
-        if (parts == null || !localGroup.equals(parts.groups().get(name))) {
+        if (parts == null
+                || repairs == null
+                || !localGroup.equals(parts.groups().get(name))) {
             return;
         }
         localGroup.watches().evaluate();
@@ -313,7 +324,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         if (gate != null) {
             gate.observe(now);
         }
-        parts.repairs().check(localGroup);
+        repairs.check(localGroup);
         localGroup.driver().checkStanding();
         PublishedStatus seen = localGroup.driver().published();
         if (health.logSpace() == LogSpace.NONE) {
@@ -372,13 +383,13 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
 
     /** Halts the node because a component has failed. Any thread may call this. */
     void fail(NodeHealth.Part part, Throwable thrown) {
-        if (!health.fail(part, thrown) || parts == null) {
+        if (!health.fail(part, thrown) || parts == null || threads == null) {
             return;
         }
         String text = String.valueOf(health.failure());
         LOG.log(Level.ERROR, text + ": this node takes no further part until it is restarted", thrown);
         admission.shut(health::refusal);
-        parts.threads().stop();
+        threads.stop();
         parts.groups().forEach((name, localGroup) -> {
             publishFailure(part, name, localGroup.driver().published(), text);
             localGroup.watches().close(health.refusal(null));
@@ -427,7 +438,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
      */
     private void forEachGroup(AboutMember about, long peer) {
         if (parts != null) {
-            String known = parts.knownMembers().nameOf(peer);
+            String known = knownMembers.nameOf(peer);
             String id = known == null ? "?" : known;
             parts.table().staticGroups().entrySet().stream()
                     .limit(MEMBER_EVENTS_MAX)

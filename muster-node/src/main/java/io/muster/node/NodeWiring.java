@@ -2,6 +2,13 @@ package io.muster.node;
 
 import io.muster.MusterConfig;
 import io.muster.log.LogStore;
+import io.muster.node.admin.Administrator;
+import io.muster.node.admin.MembershipRequests;
+import io.muster.node.admin.ShardMover;
+import io.muster.node.admin.TemporaryMembers;
+import io.muster.node.backup.RemoteSnapshots;
+import io.muster.node.backup.SnapshotLender;
+import io.muster.node.backup.WritePauses;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LoopRequest;
@@ -20,6 +27,7 @@ import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;
 import io.muster.node.groups.NodeHost;
 import io.muster.node.groups.ShardDirectory;
+import io.muster.node.groups.StateFactory;
 import io.muster.node.history.NodeHistory;
 import io.muster.node.history.Retention;
 import io.muster.node.loop.LoopInbox;
@@ -36,6 +44,7 @@ import io.muster.node.request.NodeRequests;
 import io.muster.node.request.RequestRouter;
 import io.muster.node.resync.Repairs;
 import io.muster.node.resync.StateAdoption;
+import io.muster.node.shutdown.ThreadShutdown;
 import io.muster.node.snapshots.SnapshotEvents;
 import io.muster.node.snapshots.SnapshotWorker;
 import io.muster.node.state.Applier;
@@ -151,40 +160,48 @@ final class NodeWiring {
         BuildsFile builds = new BuildsFile(storage.files(), metadata.current().directoryId());
         NodeAccess access = access(context, loop, storage, supervisor);
         FailedWrites failedWrites = new FailedWrites(access, storage.files());
-        GroupFactory factory = factory(ids.size(), access, view, builds, storage, failedWrites);
+        KeptSnapshots kept = new KeptSnapshots(storage.files(), config.node(), environment.clock());
+        StateFactory states = new StateFactory(access, builds, kept, failedWrites);
+        GroupFactory factory = new GroupFactory(access, states, ids.size(), clock, admission, random, view);
         GroupTable table =
                 new GroupTable(staticGroups(factory, storage, ids), application.catalog, application.kinds.keySet());
         failedWrites.serve(table);
-        NodeComponents parts = new NodeComponents(
-                config,
-                knownMembers,
-                table,
-                health,
-                admission,
-                shared.events,
-                view,
-                shared.metrics,
-                threads,
-                storage.log(),
-                storage.snapshots(),
-                metadata,
-                storage.release(),
-                releases(table.staticGroups(), access, storage, outlines),
-                builds,
-                failedWrites,
-                new Repairs(access),
-                new StateAdoption(access, table),
-                new NodeHistory(table.staticGroups(), access, duties.history, builds, outlines, application.container),
-                environment);
+        Releases releases = releases(table.staticGroups(), access, storage, outlines);
+        NodeComponents parts =
+                new NodeComponents(context, table, view, loop.requests(), storage.snapshots(), releases, environment);
+        Repairs repairs = new Repairs(access);
+        StateAdoption adoption = new StateAdoption(access, table);
+        NodeHistory history =
+                new NodeHistory(table.staticGroups(), access, duties.history, builds, outlines, application.container);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
-        peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, () -> parts.endpoints(context));
-        ShardDirectory directory = ShardDirectory.open(factory, table, shared.requests, storage);
-        supervisor.begin(parts, reconciler(factory, table, storage), directory, clients(factory, table, router));
-        MetricsCollector metrics = new MetricsCollector(parts, transport, context, shared.network);
+        peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, parts::endpoints);
+        ShardDirectory directory = ShardDirectory.open(access, table, view, storage);
+        supervisor.begin(
+                parts,
+                threads,
+                repairs,
+                reconciler(factory, table, storage),
+                directory,
+                clients(access, parts, router));
+        MetricsCollector metrics = new MetricsCollector(parts, transport, shared.network, admission, storage.log());
+        RemoteSnapshots snapshots = exchangeSnapshots(parts, metadata.current().incarnation());
+        MembershipRequests members = new MembershipRequests(parts, new ShardMover(parts, directory));
+        var administration =
+                new Administrator(parts, members, snapshots, shared.events, history, adoption, failedWrites);
+        var temporaryMembers = new TemporaryMembers(parts, shared.requests, shared.host, members::removeTemporary);
+        temporaryMembers.start();
+        var shutdown = new ThreadShutdown(parts, threads, metadata, builds, storage.release());
         RunningNode node =
-                new NodeRuntime(parts, loop, shared.requests, metrics, shared.host, directory, shared.network);
-        launch(parts, loop, storage, () -> first.accept(node));
+                new NodeRuntime(parts, shared, metrics, administration, temporaryMembers, admission, shutdown);
+        launch(parts, threads, storage, () -> first.accept(node));
         return node;
+    }
+
+    /** Lends this node's snapshots to its peers, and returns the access to theirs. */
+    private RemoteSnapshots exchangeSnapshots(NodeComponents parts, long incarnation) {
+        WritePauses pauses = new WritePauses(parts);
+        new SnapshotLender(parts, shared.host, pauses).serve(shared.requests);
+        return new RemoteSnapshots(parts, shared.requests, pauses, incarnation);
     }
 
     /** Creates the static groups, and records their builds before any of them applies an entry. */
@@ -199,10 +216,10 @@ final class NodeWiring {
                     storage.restored(group.getValue()),
                     new GroupLifetime(name),
                     Objects.requireNonNull(shared.watches.get(name)));
-            factory.loop().add(localGroup.driver());
+            factory.node().loop().add(localGroup.driver());
             localGroups.put(name, localGroup);
         }
-        factory.builds().save();
+        factory.states().builds().save();
         return localGroups;
     }
 
@@ -214,8 +231,6 @@ final class NodeWiring {
                 shared.host,
                 storage.snapshots(),
                 shared.events,
-                health,
-                environment,
                 failure -> supervisor.fail(NodeHealth.Part.APPLIER, failure));
     }
 
@@ -224,30 +239,6 @@ final class NodeWiring {
         Releases releases = new Releases(groups, access, storage, outlines);
         ReadRouting.connect(groups, access, releases);
         return releases;
-    }
-
-    private GroupFactory factory(
-            int declared,
-            NodeAccess access,
-            StatusView view,
-            BuildsFile builds,
-            NodeStorage storage,
-            FailedWrites recovery) {
-        return new GroupFactory(
-                declared,
-                clock,
-                admission,
-                shared.events,
-                environment,
-                random,
-                health,
-                access.ports(),
-                access.loop(),
-                view,
-                builds,
-                new KeptSnapshots(storage.files(), config.node(), environment.clock()),
-                recovery,
-                shared.host);
     }
 
     private RequestRouter router(NodeContext context, LoopInbox inbox, NodeMetadataWriter metadata) {
@@ -263,18 +254,18 @@ final class NodeWiring {
         return router;
     }
 
-    private ClientDirectory clients(GroupFactory factory, GroupTable table, RequestRouter router) {
-        ClientDirectory directory = new ClientDirectory(factory, table);
+    private ClientDirectory clients(NodeAccess access, NodeComponents parts, RequestRouter router) {
+        ClientDirectory directory = new ClientDirectory(access, parts.table(), parts.view(), clock);
         if (config.client()) {
             router.onNotice(ClientDirectory.TOPIC, directory::receive);
         }
         return directory;
     }
 
-    private void launch(NodeComponents parts, NodeLoop loop, NodeStorage storage, Runnable first) {
-        loop.requests().offer(new LoopRequest.Run(first));
+    private void launch(NodeComponents parts, NodeThreads threads, NodeStorage storage, Runnable first) {
+        parts.loop().offer(new LoopRequest.Run(first));
         shared.network.warnAboutPeers(names(knownMembers));
-        health.report(parts.counters().telemetry().copyPause());
+        health.report(shared.metrics.telemetry().copyPause());
         String warning = ForcedRecovery.warning(storage.identity());
         if (warning != null) {
             health.warning(warning);
@@ -282,7 +273,7 @@ final class NodeWiring {
         }
         health.security(shared.network::warning);
         health.running();
-        parts.threads().start();
+        threads.start();
         LOG.log(
                 Level.INFO,
                 () -> config.client()

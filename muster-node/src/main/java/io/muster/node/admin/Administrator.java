@@ -5,15 +5,17 @@ import io.muster.Backup;
 import io.muster.Group;
 import io.muster.Member;
 import io.muster.MemberChange;
-import io.muster.duty.Mailbox;
 import io.muster.inspect.Erasure;
+import io.muster.inspect.History;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.node.backup.BackupCall;
 import io.muster.node.backup.OnlineBackup;
 import io.muster.node.backup.RemoteSnapshots;
-import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
+import io.muster.node.events.EventHub;
 import io.muster.node.release.ReleaseCommands;
+import io.muster.node.resync.StateAdoption;
+import io.muster.node.voiding.FailedWrites;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Collection;
@@ -27,30 +29,34 @@ import java.util.function.ObjLongConsumer;
 /** Implements {@link Administration} by passing each operation to the class that does it, on the caller's thread. */
 public final class Administrator implements Administration, ReplicaAccess.Provider, Erasure {
     private final NodeComponents parts;
-    private final Mailbox<LoopRequest> loop;
     private final GroupRegistrar registrar;
     private final ShardMover mover;
     private final MembershipRequests members;
     private final RemoteSnapshots snapshots;
     private final OperationalEvents events;
+    private final StateAdoption adoption;
+    private final FailedWrites failedWrites;
 
     private final ReplicaAccess replicas;
 
     public Administrator(
             NodeComponents parts,
-            Mailbox<LoopRequest> loop,
-            ShardMover mover,
             MembershipRequests members,
-            RemoteSnapshots snapshots) {
-        this.replicas = new LocalReplicas(parts);
-        this.mover = mover;
+            RemoteSnapshots snapshots,
+            EventHub hub,
+            History history,
+            StateAdoption adoption,
+            FailedWrites failedWrites) {
+        this.replicas = new LocalReplicas(parts, history);
+        this.mover = members.mover();
+        this.adoption = adoption;
+        this.failedWrites = failedWrites;
         this.members = members;
         this.snapshots = snapshots;
         this.parts = parts;
-        this.loop = loop;
         this.registrar = new GroupRegistrar(parts);
-        this.events = new OperationalEvents(parts);
-        parts.counters().observe(events);
+        this.events = new OperationalEvents(parts, hub);
+        parts.context().metrics().observe(events);
     }
 
     @Override
@@ -71,19 +77,19 @@ public final class Administrator implements Administration, ReplicaAccess.Provid
 
     @Override
     public void snapshot(String group, Duration timeout) {
-        new OnlineBackup(new BackupCall(parts, loop, timeout), snapshots).snapshot(group);
+        new OnlineBackup(new BackupCall(parts, timeout), snapshots).snapshot(group);
     }
 
     @Override
     public void adoptState(String group, String id, Duration timeout) {
         parts.requireMember();
-        parts.adoption().adopt(group, id, timeout);
+        adoption.adopt(group, id, timeout);
     }
 
     @Override
     public void voidWrite(String group, long index, Duration timeout) {
         parts.requireMember();
-        parts.failedWrites().voidWrite(group, index, timeout);
+        failedWrites.voidWrite(group, index, timeout);
     }
 
     @Override
@@ -120,29 +126,29 @@ public final class Administrator implements Administration, ReplicaAccess.Provid
 
     @Override
     public Backup backup(OutputStream out, String description, Duration timeout) {
-        return new OnlineBackup(new BackupCall(parts, loop, timeout), snapshots).write(out, description);
+        return new OnlineBackup(new BackupCall(parts, timeout), snapshots).write(out, description);
     }
 
     @Override
     public long compact(String group, Duration timeout) {
-        BackupCall call = new BackupCall(parts, loop, timeout);
+        BackupCall call = new BackupCall(parts, timeout);
         new OnlineBackup(call, snapshots).snapshot(group);
         return new ReplicaInspection(call, group).compact();
     }
 
     @Override
     public List<Holder> erase(Duration timeout, ObjLongConsumer<String> awaitVoters) {
-        return new LocalErasure(new BackupCall(parts, loop, timeout), snapshots, awaitVoters).run();
+        return new LocalErasure(new BackupCall(parts, timeout), snapshots, replicas.history(), awaitVoters).run();
     }
 
     @Override
     public LogPage log(String group, long from, int limit, Duration timeout) {
-        return new ReplicaInspection(new BackupCall(parts, loop, timeout), group).log(from, limit);
+        return new ReplicaInspection(new BackupCall(parts, timeout), group).log(from, limit);
     }
 
     @Override
     public StateExcerpt state(String group, String prefix, int limit, Duration timeout) {
-        return new ReplicaInspection(new BackupCall(parts, loop, timeout), group).state(prefix, limit);
+        return new ReplicaInspection(new BackupCall(parts, timeout), group).state(prefix, limit);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.apply.Envelope;
 import io.muster.inspect.Erasure.Holder;
+import io.muster.inspect.History;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogDevice;
 import io.muster.log.LogFullException;
@@ -46,6 +47,7 @@ final class LocalErasure {
 
     private final BackupCall call;
     private final NodeComponents parts;
+    private final History history;
     private final RemoteSnapshots remote;
     private final ObjLongConsumer<String> awaitVoters;
     private final String member;
@@ -69,7 +71,8 @@ final class LocalErasure {
         }
     }
 
-    LocalErasure(BackupCall call, RemoteSnapshots remote, ObjLongConsumer<String> awaitVoters) {
+    LocalErasure(BackupCall call, RemoteSnapshots remote, History history, ObjLongConsumer<String> awaitVoters) {
+        this.history = history;
         this.call = call;
         this.parts = call.parts();
         this.remote = remote;
@@ -92,9 +95,7 @@ final class LocalErasure {
             // The groups may lack new snapshots, so their old ones must be named.
             targets.clear();
         }
-        attempt(
-                "the history",
-                () -> result("it was not deleted", parts.history().erase()));
+        attempt("the history", () -> result("it was not deleted", history.erase()));
         forEach(this::eraseSnapshots);
         Path directory = parts.config().storage().dataDirectory();
         if (directory != null) {

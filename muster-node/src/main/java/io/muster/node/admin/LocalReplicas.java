@@ -20,11 +20,13 @@ import java.util.function.BiFunction;
 /** Implements {@link ReplicaAccess} for a running node, on the caller's thread. */
 final class LocalReplicas implements ReplicaAccess {
     private final NodeComponents parts;
+    private final History history;
 
     /** The bounded digest of each group. The keys are weak, so that the entry of a deleted group is collected. */
     private final Map<GroupStateMachine, BoundedDigest> digests = Collections.synchronizedMap(new WeakHashMap<>());
 
-    LocalReplicas(NodeComponents parts) {
+    LocalReplicas(NodeComponents parts, History history) {
+        this.history = history;
         this.parts = parts;
     }
 
@@ -63,7 +65,7 @@ final class LocalReplicas implements ReplicaAccess {
 
     @Override
     public History history() {
-        return parts.history();
+        return history;
     }
 
     private static List<StateObject> objects(LocalGroup group) {

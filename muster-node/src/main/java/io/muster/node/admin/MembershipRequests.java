@@ -7,7 +7,6 @@ import io.muster.MembershipException;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.ReadTimeoutException;
-import io.muster.duty.Mailbox;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LoopRequest;
@@ -58,13 +57,15 @@ public final class MembershipRequests {
     private record Reply(boolean heard, @Nullable MusterException refusal) {}
 
     private final NodeComponents parts;
-    private final Mailbox<LoopRequest> loop;
     private final ShardMover mover;
 
-    public MembershipRequests(NodeComponents parts, Mailbox<LoopRequest> loop, ShardMover mover) {
+    public MembershipRequests(NodeComponents parts, ShardMover mover) {
         this.parts = parts;
-        this.loop = loop;
         this.mover = mover;
+    }
+
+    ShardMover mover() {
+        return mover;
     }
 
     void change(List<MemberChange> changes, Duration timeout) {
@@ -337,7 +338,8 @@ public final class MembershipRequests {
             }
         };
         if (parts.health().failure() != null
-                || !loop.offer(new LoopRequest.Run(() -> localGroup.driver().ask(adminRequest, answer)))) {
+                || !parts.loop()
+                        .offer(new LoopRequest.Run(() -> localGroup.driver().ask(adminRequest, answer)))) {
             return new Reply(true, parts.health().refusal(null));
         }
         try {

@@ -3,6 +3,7 @@ package io.muster.node.admin;
 import io.muster.ClusterEvent;
 import io.muster.codes.NodeCodes;
 import io.muster.node.components.NodeComponents;
+import io.muster.node.events.EventHub;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.telemetry.StorageObserver;
 import java.util.Map;
@@ -14,9 +15,11 @@ import java.util.function.BiFunction;
  */
 final class OperationalEvents implements StorageObserver {
     private final NodeComponents parts;
+    private final EventHub hub;
     private final String node;
 
-    OperationalEvents(NodeComponents parts) {
+    OperationalEvents(NodeComponents parts, EventHub hub) {
+        this.hub = hub;
         this.parts = parts;
         this.node = parts.config().node().id();
     }
@@ -59,9 +62,7 @@ final class OperationalEvents implements StorageObserver {
     private void publish(int id, BiFunction<String, Long, ClusterEvent> event) {
         for (LocalGroup group : parts.groups().values()) {
             if (group.driver().id() == id) {
-                parts.events()
-                        .publish(event.apply(
-                                group.handle().name(), group.status().term()));
+                hub.publish(event.apply(group.handle().name(), group.status().term()));
                 return;
             }
         }

@@ -6,7 +6,6 @@ import io.muster.MemberChange;
 import io.muster.MembershipException;
 import io.muster.MusterException;
 import io.muster.codes.NodeCodes;
-import io.muster.duty.Mailbox;
 import io.muster.node.call.LockedSection;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
@@ -39,12 +38,10 @@ public final class ShardMover {
     private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
     private final NodeComponents parts;
-    private final Mailbox<LoopRequest> loop;
     private final @Nullable ShardDirectory directory;
 
-    public ShardMover(NodeComponents parts, Mailbox<LoopRequest> loop, @Nullable ShardDirectory directory) {
+    public ShardMover(NodeComponents parts, @Nullable ShardDirectory directory) {
         this.parts = parts;
-        this.loop = loop;
         this.directory = directory;
     }
 
@@ -251,7 +248,7 @@ public final class ShardMover {
             AdminRequest request = askAt - now() <= 0 ? step.apply(report) : null;
             if (request != null) {
                 askAt = now() + PAUSE_NANOS;
-                loop.offer(new LoopRequest.Run(() -> shard.driver().ask(request, refusal::set)));
+                parts.loop().offer(new LoopRequest.Run(() -> shard.driver().ask(request, refusal::set)));
             }
             parts.environment().park(this, POLL_NANOS);
         }

@@ -2,7 +2,6 @@ package io.muster.node.backup;
 
 import io.muster.BackupException;
 import io.muster.CallInterruptedException;
-import io.muster.duty.Mailbox;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import java.time.Duration;
@@ -27,14 +26,12 @@ public final class BackupCall {
     }
 
     private final NodeComponents parts;
-    private final Mailbox<LoopRequest> loop;
     private final Duration timeout;
     private final long deadline;
 
-    public BackupCall(NodeComponents parts, Mailbox<LoopRequest> loop, Duration timeout) {
+    public BackupCall(NodeComponents parts, Duration timeout) {
         parts.requireMember();
         this.parts = parts;
-        this.loop = loop;
         this.timeout = timeout;
         this.deadline = now() + timeout.toNanos();
     }
@@ -53,7 +50,7 @@ public final class BackupCall {
 
     /** Passes a request to the event loop, and waits while its queue is full. */
     public void offer(LoopRequest request) {
-        while (!loop.offer(request)) {
+        while (!parts.loop().offer(request)) {
             pause("this node was overloaded");
         }
     }

@@ -88,7 +88,7 @@ public final class OnlineBackup {
         BackupOptions options = BackupOptions.of(parts.config(), description)
                 .withSource(
                         parts.view().cluster(),
-                        parts.counters().telemetry().copyPause().isPaused());
+                        parts.context().metrics().telemetry().copyPause().isPaused());
         try {
             Map<Backup.Part, GroupSnapshot> saved = captureAll();
             Instant now = parts.environment().clock().instant();

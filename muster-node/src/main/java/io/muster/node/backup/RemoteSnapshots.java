@@ -31,12 +31,11 @@ public final class RemoteSnapshots {
     private final WritePauses pauses;
     private final AtomicLong attempts;
 
-    public RemoteSnapshots(NodeComponents parts, Requests requests, WritePauses pauses) {
+    public RemoteSnapshots(NodeComponents parts, Requests requests, WritePauses pauses, long incarnation) {
         this.parts = parts;
         this.requests = requests;
         this.pauses = pauses;
-        this.attempts = new AtomicLong(
-                parts.metadata().current().incarnation() ^ parts.environment().nanoTime());
+        this.attempts = new AtomicLong(incarnation ^ parts.environment().nanoTime());
     }
 
     /** Returns the id of a new attempt at a backup. */
@@ -54,7 +53,7 @@ public final class RemoteSnapshots {
     void pause(long attempt, Duration length, Collection<String> outdated) {
         pauses.set(attempt, length);
         BackupRequest request = new BackupRequest(BackupRequest.PAUSE, attempt, 0, length.toMillis());
-        for (MemberInfo member : parts.knownMembers().members().values()) {
+        for (MemberInfo member : parts.context().knownMembers().members().values()) {
             if (!member.id().equals(parts.config().node().id())) {
                 var unused = send(member.id(), request, WritePauses.LONGEST, outdated);
             }
@@ -78,8 +77,9 @@ public final class RemoteSnapshots {
 
     /** Returns a handle for taking and reading a snapshot on the leader of a shard that has no replica on this node. */
     GroupSnapshot onLeader(BackupCall call, long attempt, LocalGroup shard, Collection<String> outdated) {
-        String leader =
-                parts.knownMembers().nameOf(shard.driver().placement().report().leader());
+        String leader = parts.context()
+                .knownMembers()
+                .nameOf(shard.driver().placement().report().leader());
         if (leader == null) {
             throw new BackupCall.RetryException(shard.handle().name() + " had no known leader");
         }

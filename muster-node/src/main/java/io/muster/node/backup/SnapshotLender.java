@@ -4,8 +4,6 @@ import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.Host;
 import io.muster.Requests;
-import io.muster.duty.Mailbox;
-import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.Capture;
@@ -53,14 +51,12 @@ public final class SnapshotLender {
     }
 
     private final NodeComponents parts;
-    private final Mailbox<LoopRequest> loop;
     private final Host host;
     private final WritePauses pauses;
     private final Map<Key, Loan> loans = new ConcurrentHashMap<>();
 
-    public SnapshotLender(NodeComponents parts, Mailbox<LoopRequest> loop, Host host, WritePauses pauses) {
+    public SnapshotLender(NodeComponents parts, Host host, WritePauses pauses) {
         this.parts = parts;
-        this.loop = loop;
         this.host = host;
         this.pauses = pauses;
     }
@@ -148,7 +144,7 @@ public final class SnapshotLender {
                 .filter(group -> group.driver().id() == key.group)
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("this node has no such shard"));
-        BackupCall call = new BackupCall(parts, loop, Duration.ofMillis(request.number()));
+        BackupCall call = new BackupCall(parts, Duration.ofMillis(request.number()));
         Loan loan = new Loan(
                 new LocalSnapshot(call, shard), call.now() + call.remaining().toNanos());
         if (loans.size() >= LOANS_MAX || loans.putIfAbsent(key, loan) != null) {

@@ -1,6 +1,5 @@
 package io.muster.node.backup;
 
-import io.muster.duty.Mailbox;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import java.time.Duration;
@@ -17,14 +16,12 @@ public final class WritePauses {
     static final Duration LONGEST = Duration.ofSeconds(2);
 
     private final NodeComponents parts;
-    private final Mailbox<LoopRequest> loop;
 
     // The time at which each pause ends, by backup attempt id. Only the event loop uses it.
     private final Map<Long, Long> ends = new TreeMap<>();
 
-    public WritePauses(NodeComponents parts, Mailbox<LoopRequest> loop) {
+    public WritePauses(NodeComponents parts) {
         this.parts = parts;
-        this.loop = loop;
     }
 
     /**
@@ -33,7 +30,7 @@ public final class WritePauses {
      */
     void set(long attempt, Duration length) {
         long end = parts.environment().nanoTime() + Math.min(length.toNanos(), LONGEST.toNanos());
-        loop.offer(new LoopRequest.Run(() -> apply(attempt, end)));
+        parts.loop().offer(new LoopRequest.Run(() -> apply(attempt, end)));
     }
 
     private void apply(long attempt, long end) {

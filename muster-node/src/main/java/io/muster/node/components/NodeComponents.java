@@ -3,25 +3,15 @@ package io.muster.node.components;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.codes.NodeCodes;
-import io.muster.inspect.History;
-import io.muster.log.LogStore;
-import io.muster.node.call.CallLimiter;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.client.StatusView;
-import io.muster.node.divergence.BuildsFile;
-import io.muster.node.events.EventHub;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.LocalGroup;
-import io.muster.node.peer.KnownMembers;
 import io.muster.node.peer.NodeContext;
-import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.node.release.Releases;
-import io.muster.node.resync.Repairs;
-import io.muster.node.resync.StateAdoption;
 import io.muster.node.telemetry.NodeHealth;
-import io.muster.node.telemetry.NodeMetrics;
 import io.muster.node.threads.NodeEnvironment;
-import io.muster.node.threads.NodeThreads;
-import io.muster.node.voiding.FailedWrites;
 import io.muster.raft.Status;
 import io.muster.snapshot.SnapshotStore;
 import java.util.ArrayList;
@@ -33,32 +23,26 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The components of a running node.
+ * The components of a running node that its administration, backups and shutdown share.
  *
- * @param release unlocks the data directory
+ * @param loop the requests to the event loop
  */
 public record NodeComponents(
-        MusterConfig config,
-        KnownMembers knownMembers,
+        NodeContext context,
         GroupTable table,
-        NodeHealth health,
-        CallLimiter admission,
-        EventHub events,
         StatusView view,
-        NodeMetrics counters,
-        NodeThreads threads,
-        LogStore log,
+        Mailbox<LoopRequest> loop,
         SnapshotStore snapshots,
-        NodeMetadataWriter metadata,
-        Runnable release,
         Releases releases,
-        BuildsFile builds,
-        FailedWrites failedWrites,
-        Repairs repairs,
-        StateAdoption adoption,
-        History history,
-
         NodeEnvironment environment) {
+    public MusterConfig config() {
+        return context.config();
+    }
+
+    public NodeHealth health() {
+        return context.health();
+    }
+
     /** Returns all running groups by name. */
     public Map<String, LocalGroup> groups() {
         return table.all();
@@ -66,11 +50,11 @@ public record NodeComponents(
 
     /** Throws if this node is a client, because only members perform administrative operations. */
     public void requireMember() {
-        if (config.client()) {
+        if (config().client()) {
             throw new ServiceException(
                     NodeCodes.ADMINISTRATION_ON_CLIENT,
                     ServiceException.Reason.MISUSE,
-                    "node '" + config.node().id() + "' is a client, and administers nothing: call a member");
+                    "node '" + config().node().id() + "' is a client, and administers nothing: call a member");
         }
     }
 
@@ -80,7 +64,9 @@ public record NodeComponents(
 
     /** Returns the last published status of each group. */
     public List<Status> statuses() {
-        return statuses(table.all());
+        return table.all().values().stream()
+                .map(localGroup -> localGroup.driver().published().status())
+                .toList();
     }
 
     /** Returns the statuses of the groups that are declared at startup and have a replica on every member. */
@@ -119,16 +105,10 @@ public record NodeComponents(
         return keys;
     }
 
-    private static List<Status> statuses(Map<String, LocalGroup> groups) {
-        return groups.values().stream()
-                .map(localGroup -> localGroup.driver().published().status())
-                .toList();
-    }
-
     /** Returns the addresses of the members, leaders first. */
-    public List<String> endpoints(NodeContext context) {
+    public List<String> endpoints() {
         List<String> all = new ArrayList<>();
-        Stream.concat(statuses().stream().map(Status::leader), knownMembers.members().keySet().stream())
+        Stream.concat(statuses().stream().map(Status::leader), context.knownMembers().members().keySet().stream())
                 .map(context::addressOf)
                 .filter(Objects::nonNull)
                 .forEach(all::add);

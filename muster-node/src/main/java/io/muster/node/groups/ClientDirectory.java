@@ -4,6 +4,8 @@ import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.client.StatusView;
+import io.muster.node.clock.TickClock;
 import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.state.ApplyTask;
@@ -46,7 +48,9 @@ public final class ClientDirectory {
         }
     }
 
-    private final GroupFactory node;
+    private final NodeAccess node;
+    private final StatusView view;
+    private final TickClock clock;
     private final Map<Integer, LocalGroup> groups = new TreeMap<>();
     private final long periodNanos;
     private Map<Integer, Led> sent = Map.of();
@@ -55,17 +59,19 @@ public final class ClientDirectory {
     private long checkAt;
     private long sendAt;
 
-    public ClientDirectory(GroupFactory node, GroupTable table) {
+    public ClientDirectory(NodeAccess node, GroupTable table, StatusView view, TickClock clock) {
+        this.view = view;
+        this.clock = clock;
         this.node = node;
         table.staticGroups().values().forEach(group -> groups.put(group.driver().id(), group));
-        this.periodNanos = node.config().timing().electionTimeout().toNanos() / 3;
+        this.periodNanos = node.ports().config().timing().electionTimeout().toNanos() / 3;
         this.checkAt = node.environment().nanoTime();
         this.sendAt = checkAt;
     }
 
     /** Sends the reports that are due. Called on every tick. */
     public void tick(long now) {
-        if (node.node().clients().count() == 0 || now - checkAt < 0) {
+        if (node.ports().clients().count() == 0 || now - checkAt < 0) {
             return;
         }
         checkAt = now + POLL_NANOS;
@@ -73,10 +79,10 @@ public final class ClientDirectory {
         boolean due = now - sendAt >= 0;
         for (LocalGroup group : groups.values()) {
             PublishedStatus seen = group.driver().published();
-            if (node.view().leadingTerm(seen, now) > 0) {
+            if (view.leadingTerm(seen, now) > 0) {
                 LeaderReport report = LeaderReport.of(seen.status());
                 Led last = sent.get(group.driver().id());
-                led.put(group.driver().id(), new Led(report, node.view().contactNanos(seen.status(), now)));
+                led.put(group.driver().id(), new Led(report, view.contactNanos(seen.status(), now)));
                 due |= last == null
                         || last.report.commit().term() != report.commit().term()
                         || !last.report.members().equals(report.members());
@@ -86,10 +92,10 @@ public final class ClientDirectory {
             sent = led;
             sendAt = now + periodNanos;
         }
-        List<Long> clients = node.node().clients().take(due);
+        List<Long> clients = node.ports().clients().take(due);
         if (!led.isEmpty() && !clients.isEmpty()) {
             DirectCall.Request message = DirectCall.Request.of(0, 1, TOPIC, encode(led));
-            clients.forEach(client -> node.node().send(client, message));
+            clients.forEach(client -> node.ports().send(client, message));
         }
     }
 
@@ -126,10 +132,7 @@ public final class ClientDirectory {
                 Membership members = configurations.get(in.integer(0, configurations.size() - 1));
                 long contact = node.environment().nanoTime() - in.integer() * 1_000_000;
                 if (group != null) {
-                    accept(
-                            group,
-                            new LeaderReport(
-                                    leader, commit, members, false, node.clock().tickAt(contact)));
+                    accept(group, new LeaderReport(leader, commit, members, false, clock.tickAt(contact)));
                 }
             }
         } catch (MalformedValueException | IllegalArgumentException e) {
@@ -149,7 +152,7 @@ public final class ClientDirectory {
         if (group.driver().onReport(report)) {
             olderSince.remove(id);
             if (!before.members().equals(report.members())) {
-                node.node().membersChanged();
+                node.ports().membersChanged();
             }
             if (before.commit().index() != report.commit().index()) {
                 announceMissed(group, report.commit().index());

@@ -110,6 +110,7 @@ public final class GroupReconciler {
     private record Ready(CreatedGroup created, @Nullable CommandHandler handler, String problem, Restored restored) {}
 
     private final GroupFactory factory;
+    private final NodeAccess node;
     private final GroupTable table;
     private final GroupCatalog catalog;
     private final LocalGroup catalogGroup;
@@ -141,6 +142,7 @@ public final class GroupReconciler {
             NodeStorage storage,
             Map<String, Supplier<CommandHandler>> kinds) {
         this.factory = factory;
+        this.node = factory.node();
         this.table = table;
         this.catalog = catalog;
         this.catalogGroup = catalogGroup;
@@ -227,7 +229,7 @@ public final class GroupReconciler {
         stored.forEach(this::forget);
         stored.clear();
         if (!fresh.isEmpty()) {
-            factory.environment().runFileTask("muster-groups", () -> open(fresh, wanted));
+            node.environment().runFileTask("muster-groups", () -> open(fresh, wanted));
         }
     }
 
@@ -263,7 +265,7 @@ public final class GroupReconciler {
                 problems.put(each.getKey(), "no state machine of kind '" + each.getValue() + "' could be made: " + e);
             }
         }
-        factory.loop().log().offer(new LogTask.Open(() -> first(fresh, handlers), () -> {
+        node.loop().log().offer(new LogTask.Open(() -> first(fresh, handlers), () -> {
             for (CreatedGroup created : fresh) {
                 ready.add(new Ready(
                         created,
@@ -297,9 +299,9 @@ public final class GroupReconciler {
 
     private boolean bootstraps(CreatedGroup created) {
         Membership.Member self =
-                Membership.decode(created.members).member(factory.node().self());
+                Membership.decode(created.members).member(node.ports().self());
         return self != null
-                && factory.node()
+                && node.ports()
                         .peerAdmission()
                         .bootstraps(created.id, MemberInfo.of(self).directoryId());
     }
@@ -327,16 +329,16 @@ public final class GroupReconciler {
             table.absent(created.name, created.id, problem);
             return;
         }
-        Watches watches = new Watches(created.name, factory.config(), factory.environment(), () -> "it begins");
+        Watches watches = new Watches(created.name, factory.config(), node.environment(), () -> "it begins");
         LocalGroup localGroup =
                 factory.make(created.name, created.id, handler, group.restored, created.lifetime, watches);
         created.localGroup = localGroup;
-        factory.loop().add(localGroup.driver());
+        node.loop().add(localGroup.driver());
         table.add(created.name, localGroup);
-        if (factory.health().failure() != null) {
+        if (node.health().failure() != null) {
             // Close the watches here, because a concurrent node failure closed only those of the groups that existed
             // then.
-            watches.close(factory.health().refusal(null));
+            watches.close(node.health().refusal(null));
         }
         Status status = localGroup.driver().published().status();
         // A new member has no configuration yet, and peer events are not repeated, so it uses the catalog's members.
@@ -344,7 +346,7 @@ public final class GroupReconciler {
                 ? catalogGroup.driver().published()
                 : localGroup.driver().published();
         for (Membership.Member member : known.status().membership().members()) {
-            if (factory.node().connected(member.key())) {
+            if (node.ports().connected(member.key())) {
                 localGroup.driver().onPeerChange(new Input.PeerReachable(member.key()));
             }
             if (factory.view().reached(known, member.key())) {
@@ -352,8 +354,8 @@ public final class GroupReconciler {
                 localGroup.driver().onPeerChange(new Input.PeerSilent(member.key(), false));
             }
         }
-        factory.node().membersChanged();
-        factory.events().publish(new ClusterEvent.GroupBegun(created.name, status.term(), self(), created.kind));
+        node.ports().membersChanged();
+        node.events().publish(new ClusterEvent.GroupBegun(created.name, status.term(), self(), created.kind));
     }
 
     private String self() {
@@ -390,7 +392,7 @@ public final class GroupReconciler {
         }
         GroupCatalog.Listed entry = catalog.groups().get(created.name);
         boolean listed = entry != null && entry.id() == created.id;
-        if (entry != null && listed && !entry.left().contains(factory.node().self())) {
+        if (entry != null && listed && !entry.left().contains(node.ports().self())) {
             if (created.reportAt - now <= 0) {
                 created.reportAt = now + timeoutNanos;
                 report(created);
@@ -410,7 +412,7 @@ public final class GroupReconciler {
         GroupCatalog.Order order = new GroupCatalog.Left(
                 created.name,
                 created.id,
-                factory.node().self(),
+                node.ports().self(),
                 created.configured.term(),
                 created.configured.index(),
                 created.members.toArray());
@@ -421,13 +423,13 @@ public final class GroupReconciler {
     private void stop(CreatedGroup created, LocalGroup localGroup) {
         Status last = localGroup.driver().status();
         created.saw(localGroup.driver().configuration(), last.membership().encode());
-        factory.loop().remove(localGroup.driver());
+        node.loop().remove(localGroup.driver());
         localGroup.driver().close(call -> GroupLifetime.deleted(created.name, call));
         table.remove(created.name);
         localGroup.watches().close(GroupLifetime.deleted(created.name, null));
         created.localGroup = null;
-        factory.node().membersChanged();
-        factory.events().publish(new ClusterEvent.GroupDeleted(created.name, last.term(), self()));
+        node.ports().membersChanged();
+        node.events().publish(new ClusterEvent.GroupDeleted(created.name, last.term(), self()));
     }
 
     /**
@@ -435,8 +437,8 @@ public final class GroupReconciler {
      * without the snapshot that it depends on.
      */
     private void forget(int id) {
-        Runnable then = () -> factory.loop().applier(id).offer(new ApplyTask.Forget(id, new WitnessState("")));
-        factory.loop().log().offer(new LogTask.Forget(id, then));
+        Runnable then = () -> node.loop().applier(id).offer(new ApplyTask.Forget(id, new WitnessState("")));
+        node.loop().log().offer(new LogTask.Forget(id, then));
     }
 
     /**
@@ -459,7 +461,7 @@ public final class GroupReconciler {
                     localGroup == null ? null : localGroup.driver().published().status();
             if (localGroup == null
                     || group == null
-                    || group.leader() != factory.node().self()) {
+                    || group.leader() != node.ports().self()) {
                 continue;
             }
             AdminRequest adminRequest = AdminRequest.towards(group.membership(), model.committed());

@@ -1,11 +1,10 @@
 package io.muster.node.groups;
 
 import io.muster.ClusterStatus;
-import io.muster.Host;
 import io.muster.Requests;
 import io.muster.node.events.EventHub;
 import io.muster.node.loop.NodeLoop;
-import io.muster.node.peer.NodePorts;
+import io.muster.node.peer.NodeContext;
 import io.muster.node.telemetry.NodeHealth;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.snapshot.SnapshotStore;
@@ -17,18 +16,24 @@ import java.util.function.Consumer;
  * @param halt halts the node
  */
 public record NodeAccess(
-        NodePorts ports,
+        NodeContext ports,
         NodeLoop loop,
         Requests requests,
-        Host host,
+        NodeHost host,
         SnapshotStore snapshots,
         EventHub events,
-        NodeHealth health,
-        NodeEnvironment environment,
         Consumer<Throwable> halt) {
+
+    public NodeHealth health() {
+        return ports.health();
+    }
+
+    public NodeEnvironment environment() {
+        return host.environment();
+    }
 
     /** Returns whether the node has stopped or halted. */
     public boolean hasEnded() {
-        return health.failure() != null || health.phase() == ClusterStatus.Phase.STOPPED;
+        return health().failure() != null || health().phase() == ClusterStatus.Phase.STOPPED;
     }
 }

@@ -65,6 +65,10 @@ public final class NodeHost implements Host {
         trusted = clock;
     }
 
+    NodeEnvironment environment() {
+        return environment;
+    }
+
     public GroupTimes groupTimes() {
         return groupTimes;
     }

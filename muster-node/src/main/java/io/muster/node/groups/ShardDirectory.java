@@ -3,6 +3,7 @@ package io.muster.node.groups;
 import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.client.StatusView;
 import io.muster.node.loop.GroupDriver;
 import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
@@ -47,7 +48,8 @@ public final class ShardDirectory {
     private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
     private static final int REPORT_BYTES = 33;
 
-    private final GroupFactory node;
+    private final NodeAccess node;
+    private final StatusView view;
     private final LocalGroup cluster;
     private final Requests requests;
     private final NodeStorage storage;
@@ -70,22 +72,23 @@ public final class ShardDirectory {
      * vote until the group has admitted it again.
      */
     public static @Nullable ShardDirectory open(
-            GroupFactory node, GroupTable table, Requests requests, NodeStorage storage) {
+            NodeAccess node, GroupTable table, StatusView view, NodeStorage storage) {
         ReplicaFloors floors = ReplicaFloors.read(storage.files());
         table.staticGroups().values().forEach(group -> group.driver()
                 .placement()
                 .floor(floors.floor(group.driver().id())));
-        return node.config().client()
+        return node.ports().config().client()
                         || table.commonGroups().size() == table.staticGroups().size()
                 ? null
-                : new ShardDirectory(node, table, requests, storage, floors);
+                : new ShardDirectory(node, table, view, storage, floors);
     }
 
     private ShardDirectory(
-            GroupFactory node, GroupTable table, Requests requests, NodeStorage storage, ReplicaFloors floors) {
+            NodeAccess node, GroupTable table, StatusView view, NodeStorage storage, ReplicaFloors floors) {
         this.node = node;
         this.cluster = table.commonGroups().getFirst();
-        this.requests = requests;
+        this.view = view;
+        this.requests = node.requests();
         this.storage = storage;
         this.floors = floors;
         this.checkAt = node.environment().nanoTime();
@@ -94,7 +97,7 @@ public final class ShardDirectory {
                 .filter(group -> group.driver().placement().placed())
                 .forEach(group -> shards.put(group.driver().id(), group));
         requests.serve(TOPIC, this::receive);
-        Telemetry telemetry = node.node().metrics().telemetry();
+        Telemetry telemetry = node.ports().metrics().telemetry();
         telemetry.gauge("muster_shards_held", () -> shards.values().stream()
                 .filter(group -> group.driver().placement().holds())
                 .count());
@@ -105,7 +108,9 @@ public final class ShardDirectory {
      * result is empty if the member has not answered. Thread-safe.
      */
     public Optional<Boolean> isEnabledOn(String member) {
-        return member.equals(node.config().node().id()) ? Optional.of(true) : Optional.ofNullable(enabled.get(member));
+        return member.equals(node.ports().config().node().id())
+                ? Optional.of(true)
+                : Optional.ofNullable(enabled.get(member));
     }
 
     /**
@@ -139,7 +144,7 @@ public final class ShardDirectory {
         Status local = driver.status();
         // Keeps the replica if its configuration is newer than the report. That configuration may admit this node
         // again, and the leader may already rely on this node's log.
-        if (report.excludes(node.node().self())
+        if (report.excludes(node.ports().self())
                 && report.commit().atLeastAsUpToDateAs(driver.configuration())
                 && local.role() != Role.LEADER
                 && (local.last() > 0 || local.snapshot() > 0)) {
@@ -150,12 +155,12 @@ public final class ShardDirectory {
     private void reopened(LocalGroup shard) {
         PublishedStatus members = cluster.driver().published();
         for (Membership.Member member : members.status().membership().members()) {
-            if (node.view().reached(members, member.key())) {
+            if (view.reached(members, member.key())) {
                 shard.driver().onPeerChange(new Input.PeerSilent(member.key(), false));
             }
         }
-        node.node().membersChanged();
-        node.node()
+        node.ports().membersChanged();
+        node.ports()
                 .metrics()
                 .telemetry()
                 .counter("muster_replicas_dropped_total")
@@ -190,7 +195,7 @@ public final class ShardDirectory {
 
     private void send(byte[] body) {
         List<String> members = cluster.driver().status().membership().members().stream()
-                .filter(member -> member.key() != node.node().self())
+                .filter(member -> member.key() != node.ports().self())
                 .map(member -> MemberInfo.of(member).id())
                 .toList();
         enabled.keySet().retainAll(members);

@@ -6,6 +6,7 @@ import io.muster.node.call.Waiter;
 import io.muster.node.state.ApplyGate;
 import io.muster.node.state.ApplyTask;
 import io.muster.raft.Entry;
+import io.muster.raft.Restored;
 import io.muster.raft.SnapshotMark;
 import io.muster.raft.Status;
 import io.muster.raft.Write;
@@ -38,11 +39,11 @@ final class ApplyHandoff {
     // The applier's mailbox if entries were queued without waking the applier; otherwise null.
     private @Nullable Mailbox<ApplyTask> sleeping;
 
-    ApplyHandoff(GroupContext group, GroupOutlets outlets) {
+    ApplyHandoff(GroupContext group, Restored restored, GroupOutlets outlets) {
         this.group = group;
         this.outlets = outlets;
         ApplyGate gate = group.state().gate();
-        this.lookahead = gate == null ? null : new VoidLookahead(gate, group.restored());
+        this.lookahead = gate == null ? null : new VoidLookahead(gate, restored);
     }
 
     void onWrite(Write write) {

@@ -7,7 +7,6 @@ import io.muster.node.call.NodeSessions;
 import io.muster.node.call.WriteGate;
 import io.muster.node.clock.GroupTimes;
 import io.muster.node.divergence.DivergenceDetector;
-import io.muster.node.events.EventHub;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
@@ -19,33 +18,20 @@ import io.muster.node.write.MemberSchemas;
 import io.muster.node.write.SecretRenewal;
 import io.muster.node.write.SessionOpener;
 import io.muster.raft.Membership;
-import io.muster.raft.ReplicaConfig;
-import io.muster.raft.Restored;
 import io.muster.wire.HandshakeInfo;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The dependencies of one group's components.
- *
- * @param seed the first id of reads and forwarded calls, which differs for each incarnation of the node
- * @param spreadTicks the period over which the elections of this node's groups are spread
- */
+/** The dependencies that one group's components share. */
 public record GroupContext(
         int id,
         String name,
-        ReplicaConfig config,
-        Restored restored,
         GroupStateMachine state,
         NodeSessions sessions,
-        EventHub events,
-        NodePorts node,
-        NodeEnvironment environment,
-        long seed,
         GroupLifetime lifetime,
-        int spreadTicks,
-        GroupTimes groupTimes) {
+        NodePorts node,
+        NodeEnvironment environment) {
     /**
      * Creates this group's {@code CommandCompatibility}, which refuses a command if some member runs a software version
      * that cannot apply it.
@@ -92,13 +78,13 @@ public record GroupContext(
     }
 
     /** Returns the time with which a leader stamps an entry. */
-    long leaderMillis() {
+    long leaderMillis(GroupTimes groupTimes) {
         long millis = node.peerAdmission().clockGuard().millis();
         return isService() ? groupTimes.ofServices(millis) : millis;
     }
 
     /** Reports this group's log time to the shared {@code GroupTimes}. */
-    void followLogTime() {
+    void followLogTime(GroupTimes groupTimes) {
         if (isService()) {
             groupTimes.followService(state.state().logMillis());
         } else {
@@ -115,7 +101,7 @@ public record GroupContext(
     }
 
     /** Returns whether the next write sets the group's log time back to the clock, as an operator has asked. */
-    boolean setsTimeBack() {
+    boolean setsTimeBack(GroupTimes groupTimes) {
         return groupTimes.maySetBack(name, state.state().logMillis())
                 && Math.abs(node.peerAdmission().clockGuard().skewMillis()) < NodeClock.WRONG_MILLIS
                 && node.peerAdmission().memberBelow(HandshakeInfo.LEVEL_TIME_SET_BACK) == null;

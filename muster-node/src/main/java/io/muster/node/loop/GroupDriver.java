@@ -11,6 +11,8 @@ import io.muster.node.call.ReadCall;
 import io.muster.node.call.RemoteCall;
 import io.muster.node.call.Waiter;
 import io.muster.node.call.WriteCall;
+import io.muster.node.clock.GroupTimes;
+import io.muster.node.events.EventHub;
 import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.IdentityFence;
 import io.muster.node.membership.MembershipCoordinator;
@@ -33,6 +35,7 @@ import io.muster.raft.Input;
 import io.muster.raft.Message;
 import io.muster.raft.Payload;
 import io.muster.raft.Replica;
+import io.muster.raft.ReplicaConfig;
 import io.muster.raft.Restored;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
@@ -53,7 +56,18 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("loop")
 public final class GroupDriver {
 
+    /**
+     * The values with which a group's replica starts.
+     *
+     * @param seed the first id of reads and forwarded calls, which differs for each incarnation of the node
+     * @param spreadTicks the period over which the elections of this node's groups are spread
+     */
+    public record Start(ReplicaConfig config, Restored restored, long seed, int spreadTicks) {}
+
     private final GroupContext groupContext;
+    private final Start start;
+    private final EventHub events;
+    private final GroupTimes groupTimes;
     private final GroupOutlets outlets;
     private final ReplicaPlacement placement;
     private final ProposalBatcher proposals;
@@ -90,10 +104,14 @@ public final class GroupDriver {
     /** This group's array index in the {@link GroupScheduler}. */
     int schedulerIndex;
 
-    public GroupDriver(GroupContext groupContext, GroupOutlets outlets) {
+    public GroupDriver(
+            GroupContext groupContext, Start start, EventHub events, GroupTimes groupTimes, GroupOutlets outlets) {
         this.groupContext = groupContext;
+        this.start = start;
+        this.events = events;
+        this.groupTimes = groupTimes;
         this.outlets = outlets;
-        this.handoff = new ApplyHandoff(groupContext, outlets);
+        this.handoff = new ApplyHandoff(groupContext, start.restored(), outlets);
         this.sent = new SentEntries(groupContext);
         this.voids = new VoidProposer(this, sent, groupContext.node().self());
         this.timeOf = outlets::timeOf;
@@ -101,12 +119,7 @@ public final class GroupDriver {
         this.proposals = new ProposalBatcher(this::stamp, this::step);
         this.queue = new WriteQueue(groupContext.node(), groupContext.state(), proposals::waiting);
         this.coordinator = new MembershipCoordinator(
-                groupContext.id(),
-                groupContext.node(),
-                this::step,
-                this::status,
-                proposals::batched,
-                groupContext.seed());
+                groupContext.id(), groupContext.node(), this::step, this::status, proposals::batched, start.seed());
         if (GroupIds.isShard(groupContext.name())) {
             // Shards ignore leadership priority, because their leaders are spread by weight.
             coordinator.ignorePriority();
@@ -123,11 +136,11 @@ public final class GroupDriver {
                 sessionOpener,
                 coordinator.placement(),
                 versions,
-                groupContext.seed());
+                start.seed());
         ForwardedWriteReplies answers =
                 new ForwardedWriteReplies(groupContext.id(), groupContext.node(), coordinator.placement(), versions);
         this.outcomes = new WriteOutcomes(calls, answers);
-        this.reads = new PendingReads(groupContext.node(), groupContext.seed(), this::step, this::reading, readLeases);
+        this.reads = new PendingReads(groupContext.node(), start.seed(), this::step, this::reading, readLeases);
         this.placement = new ReplicaPlacement(groupContext, calls, coordinator);
         this.fence = new IdentityFence(
                 groupContext.id(),
@@ -135,18 +148,23 @@ public final class GroupDriver {
                 groupContext.node().peerAdmission(),
                 () -> replica.members(),
                 () -> placement.mayVote(replica));
-        this.leadership = new LeadershipTracker(groupContext, coordinator.placement());
+        this.leadership = new LeadershipTracker(groupContext, events, coordinator.placement());
         this.forwarded = new ForwardedWrites(leadership, coordinator, proposals, queue, answers);
-        open(groupContext.restored());
+        open(start.restored());
         placement.start();
     }
 
     private void open(Restored restored) {
-        replica = new Replica(groupContext.config(), restored, groupContext.spreadTicks());
+        replica = new Replica(start.config(), restored, start.spreadTicks());
         effects = new Effects();
         publisher = new StatusPublisher(
-                groupContext, leadership, replica.status(), restored.hardState().commit());
-        steps = new ReplicaSteps(groupContext, replica, fence, effects);
+                groupContext,
+                start.config().timing().heartbeatTicks(),
+                events,
+                leadership,
+                replica.status(),
+                restored.hardState().commit());
+        steps = new ReplicaSteps(groupContext, start.config(), replica, fence, effects);
     }
 
     /**
@@ -197,7 +215,7 @@ public final class GroupDriver {
 
     /** Tells the peers if this node's standing has changed, and gives up leadership if the standing requires it. */
     public void checkStanding() {
-        groupContext.followLogTime();
+        groupContext.followLogTime(groupTimes);
         groupContext.shareUpgrade();
         stateTraffic.checkStanding();
     }
@@ -276,10 +294,10 @@ public final class GroupDriver {
 
     private Payload stamp(EntryKind kind, byte[] envelope) {
         byte[] marked = kind == EntryKind.COMMAND ? versions.mark(envelope) : envelope;
-        if (kind == EntryKind.COMMAND && groupContext.setsTimeBack()) {
+        if (kind == EntryKind.COMMAND && groupContext.setsTimeBack(groupTimes)) {
             marked = Envelope.settingTime(marked);
         }
-        Payload stamped = Envelope.stamp(marked, groupContext.leaderMillis());
+        Payload stamped = Envelope.stamp(marked, groupContext.leaderMillis(groupTimes));
         queue.onProposed(
                 stamped.size(),
                 kind == EntryKind.COMMAND && Envelope.isBulk(marked) ? Envelope.commandCount(stamped) : 1);
@@ -415,7 +433,7 @@ public final class GroupDriver {
             reads.sendRequests(now);
             // Publishes the lease before any message is sent: lease reads must see every announced commit, and must
             // stop before a vote or a leadership transfer is sent.
-            readLeases.hold(replica.lease(), groupContext.config().timing().leaseTicks(), timeOf);
+            readLeases.hold(replica.lease(), start.config().timing().leaseTicks(), timeOf);
             List<Effect> asked = effects.take();
             for (int i = 0; i < asked.size(); i++) {
                 execute(asked.get(i));

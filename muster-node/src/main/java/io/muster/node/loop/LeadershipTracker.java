@@ -2,6 +2,7 @@ package io.muster.node.loop;
 
 import io.muster.ClusterEvent;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.events.EventHub;
 import io.muster.node.membership.LeaderPlacement;
 import io.muster.raft.Effect;
 import io.muster.raft.Role;
@@ -12,6 +13,7 @@ import java.util.Objects;
 @ConfinedTo("loop")
 final class LeadershipTracker {
     private final GroupContext group;
+    private final EventHub events;
     private final LeaderPlacement placement;
     private final String self;
     private final CommitTimer commits;
@@ -24,8 +26,9 @@ final class LeadershipTracker {
     // Whether this node is the leader and has committed the first entry of its term.
     private boolean acquired;
 
-    LeadershipTracker(GroupContext group, LeaderPlacement placement) {
+    LeadershipTracker(GroupContext group, EventHub events, LeaderPlacement placement) {
         this.group = group;
+        this.events = events;
         this.placement = placement;
         this.commits = new CommitTimer(group);
         this.self = group.node().config().node().id();
@@ -82,9 +85,9 @@ final class LeadershipTracker {
         if (changed && leader != 0) {
             group.node().metrics().leaderChanged();
             String name = Objects.requireNonNullElse(group.node().nameOf(leader), "?");
-            group.events().publish(new ClusterEvent.LeaderElected(group.name(), term, name));
+            events.publish(new ClusterEvent.LeaderElected(group.name(), term, name));
             if (placement.hasTransferred(term)) {
-                group.events().publish(new ClusterEvent.LeadershipTransferred(group.name(), term, name));
+                events.publish(new ClusterEvent.LeadershipTransferred(group.name(), term, name));
             }
         }
     }
@@ -98,7 +101,7 @@ final class LeadershipTracker {
                 && commit >= ledFrom
                 && !group.state().isWitness()) {
             acquired = true;
-            group.events().publish(new ClusterEvent.LeadershipAcquired(group.name(), ledTerm, self));
+            events.publish(new ClusterEvent.LeadershipAcquired(group.name(), ledTerm, self));
         }
     }
 
@@ -110,7 +113,7 @@ final class LeadershipTracker {
         commits.leadershipEnded();
         if (acquired) {
             acquired = false;
-            group.events().publish(new ClusterEvent.LeadershipLost(group.name(), ledTerm, self));
+            events.publish(new ClusterEvent.LeadershipLost(group.name(), ledTerm, self));
         }
     }
 }

@@ -6,6 +6,7 @@ import io.muster.node.telemetry.StepObserver;
 import io.muster.raft.Effects;
 import io.muster.raft.Input;
 import io.muster.raft.Replica;
+import io.muster.raft.ReplicaConfig;
 import io.muster.raft.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +29,15 @@ final class ReplicaSteps {
     private boolean begun;
     private boolean frozen;
 
-    ReplicaSteps(GroupContext groupContext, Replica replica, IdentityFence fence, Effects effects) {
+    ReplicaSteps(
+            GroupContext groupContext, ReplicaConfig config, Replica replica, IdentityFence fence, Effects effects) {
         this.group = groupContext.id();
         this.replica = replica;
         this.fence = fence;
         this.effects = effects;
         this.observer = groupContext.environment().observer();
         if (observer != null) {
-            observer.created(groupContext.config(), replica.status());
+            observer.created(config, replica.status());
         }
     }
 

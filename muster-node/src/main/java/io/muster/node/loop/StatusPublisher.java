@@ -2,6 +2,7 @@ package io.muster.node.loop;
 
 import io.muster.ClusterEvent;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.events.EventHub;
 import io.muster.node.membership.MembershipEvents;
 import io.muster.raft.Membership;
 import io.muster.raft.Status;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("loop")
 final class StatusPublisher {
     private final GroupContext group;
+    private final int heartbeatTicks;
+    private final EventHub hub;
     private final LeadershipTracker leadership;
 
     private final String self;
@@ -21,10 +24,18 @@ final class StatusPublisher {
     private volatile PublishedStatus published;
     private boolean quorum;
 
-    StatusPublisher(GroupContext group, LeadershipTracker leadership, Status initial, long recoveredAt) {
+    StatusPublisher(
+            GroupContext group,
+            int heartbeatTicks,
+            EventHub hub,
+            LeadershipTracker leadership,
+            Status initial,
+            long recoveredAt) {
 
         this.recoveredAt = recoveredAt;
         this.group = group;
+        this.heartbeatTicks = heartbeatTicks;
+        this.hub = hub;
         this.leadership = leadership;
 
         this.self = group.node().config().node().id();
@@ -53,7 +64,7 @@ final class StatusPublisher {
      * contact with a quorum.
      */
     void onPause(long sinceTick, long tick) {
-        lag.away(tick + group.config().timing().heartbeatTicks());
+        lag.away(tick + heartbeatTicks);
         published = published.heardUntil(sinceTick);
     }
 
@@ -72,7 +83,7 @@ final class StatusPublisher {
         boolean recovered = applied >= recoveredAt;
         List<ClusterEvent> events = membershipEvents.since(status);
         if (!events.isEmpty()) {
-            events.forEach(group.events()::publish);
+            events.forEach(hub::publish);
         }
         Membership before = published.status().membership();
         if (!status.membership().equals(before)) {
@@ -95,10 +106,10 @@ final class StatusPublisher {
         }
         quorum = has;
         if (has) {
-            group.events().publish(new ClusterEvent.QuorumRegained(group.name(), leadership.term(), self));
+            hub.publish(new ClusterEvent.QuorumRegained(group.name(), leadership.term(), self));
         } else {
             lag.away(Math.min(published.quorumContact(), tick));
-            group.events().publish(new ClusterEvent.QuorumLost(group.name(), leadership.term(), self));
+            hub.publish(new ClusterEvent.QuorumLost(group.name(), leadership.term(), self));
         }
     }
 }

@@ -57,6 +57,14 @@ public final class NodeContext implements NodePorts {
         this.peerAdmission = peerAdmission;
     }
 
+    public NodeHealth health() {
+        return health;
+    }
+
+    public KnownMembers knownMembers() {
+        return knownMembers;
+    }
+
     @Override
     public long self() {
         return self;

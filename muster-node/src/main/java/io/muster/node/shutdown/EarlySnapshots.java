@@ -1,7 +1,6 @@
 package io.muster.node.shutdown;
 
 import io.muster.Host;
-import io.muster.duty.Mailbox;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.LocalGroup;
@@ -26,7 +25,6 @@ public final class EarlySnapshots {
     private static final Duration STEP = Duration.ofMillis(250);
 
     private final NodeComponents parts;
-    private final Mailbox<LoopRequest> loop;
     private final BooleanSupplier closing;
     private final AtomicBoolean started = new AtomicBoolean();
 
@@ -35,9 +33,8 @@ public final class EarlySnapshots {
     private final Map<String, Long> lastCommands = new HashMap<>();
 
     /** Creates an instance that works until {@code closing} is true. */
-    public EarlySnapshots(NodeComponents parts, Mailbox<LoopRequest> loop, BooleanSupplier closing) {
+    public EarlySnapshots(NodeComponents parts, BooleanSupplier closing) {
         this.parts = parts;
-        this.loop = loop;
         this.closing = closing;
     }
 
@@ -75,7 +72,7 @@ public final class EarlySnapshots {
         if (earlier == null || (earlier.stored().state() == Future.State.SUCCESS && before == lastCommand)) {
             Capture capture = new Capture();
             capture.at(Capture.CURRENT);
-            if (loop.offer(new LoopRequest.Run(() -> group.driver().capture(capture)))) {
+            if (parts.loop().offer(new LoopRequest.Run(() -> group.driver().capture(capture)))) {
                 captures.put(name, capture);
                 var unused = capture.stored().whenComplete((stored, failure) -> capture.release());
             }

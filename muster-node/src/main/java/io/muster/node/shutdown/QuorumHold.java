@@ -3,7 +3,6 @@ package io.muster.node.shutdown;
 import io.muster.Host;
 import io.muster.codes.NodeCodes;
 import io.muster.config.RuntimeKeys;
-import io.muster.duty.Mailbox;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.LocalGroup;
@@ -32,15 +31,13 @@ public final class QuorumHold {
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     private final NodeComponents parts;
-    private final Mailbox<LoopRequest> loop;
     private final StoppingPeers peers;
     private final Host host;
     private final long self;
     private final IdentityHashMap<LocalGroup, Integer> transfers = new IdentityHashMap<>();
 
-    public QuorumHold(NodeComponents parts, Mailbox<LoopRequest> loop, StoppingPeers peers, Host host) {
+    public QuorumHold(NodeComponents parts, StoppingPeers peers, Host host) {
         this.parts = parts;
-        this.loop = loop;
         this.peers = peers;
         this.host = host;
         this.self = NodeKey.of(parts.config().node().id());
@@ -80,7 +77,8 @@ public final class QuorumHold {
             int attempt = transfers.merge(group, 1, Integer::sum);
             AdminRequest request = AdminRequest.leader(voters.get(attempt % voters.size()));
             // The next round repeats a request that is dropped or refused.
-            var unused = loop.offer(new LoopRequest.Run(() -> group.driver().ask(request, refusal -> {})));
+            var unused =
+                    parts.loop().offer(new LoopRequest.Run(() -> group.driver().ask(request, refusal -> {})));
         }
     }
 
@@ -94,7 +92,7 @@ public final class QuorumHold {
         if (parts.config().client() || parts.health().failure() != null) {
             return false;
         }
-        List<String> others = parts.knownMembers().members().entrySet().stream()
+        List<String> others = parts.context().knownMembers().members().entrySet().stream()
                 .filter(member -> member.getKey() != self)
                 .map(member -> member.getValue().id())
                 .toList();

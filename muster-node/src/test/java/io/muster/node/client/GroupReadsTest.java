@@ -44,7 +44,7 @@ class GroupReadsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final PlainGroupContext groupContext = new PlainGroupContext(new ElectionTiming(10, 100, 50), null);
-    private final GroupContext group = groupContext.groupContext(1);
+    private final GroupContext group = groupContext.groupContext();
     private final ReadLeases readLeases = new ReadLeases();
     private final Mailbox<LoopRequest> requests = new Mailbox<>(LoopRequest.class, 100, new WakeSignal());
     private final MusterConfig.Limits limits = group.node().config().limits();

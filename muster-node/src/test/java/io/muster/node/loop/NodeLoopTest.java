@@ -45,7 +45,7 @@ class NodeLoopTest {
             new PlainGroupContext(new ElectionTiming(10, 100, 50, 26, 20), new Steps());
     private final PausingTransport transport = new PausingTransport();
     private final TickClock clock =
-            new TickClock(0, groupContext.groupContext(1).node().config().timing());
+            new TickClock(0, groupContext.groupContext().node().config().timing());
     private final LoopInbox inbox = LoopInbox.forCalls(10);
     private final NodeLoop loop = new NodeLoop(
             transport,
@@ -53,8 +53,8 @@ class NodeLoopTest {
             new UnusedSupervisor(),
             inbox,
             new RequestRouter(
-                    groupContext.groupContext(1).node(),
-                    new FailureDetector(groupContext.groupContext(1).node().config(), transport, 1_000 * MILLI),
+                    groupContext.groupContext().node(),
+                    new FailureDetector(groupContext.groupContext().node().config(), transport, 1_000 * MILLI),
                     new NodeRequests(),
                     NodeEnvironment.REAL,
                     inbox.wakeSignal(),
@@ -174,7 +174,7 @@ class NodeLoopTest {
 
     @Test
     void anIdleLoopWakesForEachDeadlineOfAGroup() {
-        GroupDriver driver = new GroupDriver(groupContext.groupContext(1, 2, 3), loop);
+        GroupDriver driver = groupContext.driver(groupContext.groupContext(), loop, 1, 2, 3);
         loop.add(driver);
         for (int i = 0; i < 1_000; i++) {
             runIteration();
@@ -187,8 +187,8 @@ class NodeLoopTest {
     /** An entry for a group that the log has forgotten would stop the whole node. */
     @Test
     void adminRequestForADeletedGroupIsRefused() {
-        GroupContext group = groupContext.groupContext(1);
-        GroupDriver driver = new GroupDriver(group, loop);
+        GroupContext group = groupContext.groupContext();
+        GroupDriver driver = groupContext.driver(group, loop, 1);
         group.lifetime().end();
         List<@Nullable MusterException> answers = new ArrayList<>();
         driver.ask(AdminRequest.members(List.of(MemberChange.addLearner("n2", "n2:9993"))), answers::add);
@@ -198,7 +198,7 @@ class NodeLoopTest {
     @Test
     @Tag("RD4")
     void clockAdvancesBeforeAReceivedMessageIsHandled() {
-        loop.add(new GroupDriver(groupContext.groupContext(1, 2, 3), loop));
+        loop.add(groupContext.driver(groupContext.groupContext(), loop, 1, 2, 3));
         runIteration();
         // The thread pauses for ten seconds between reading the clock and the socket. A voter that dated the heartbeat
         // before the pause would not honor the lease.
