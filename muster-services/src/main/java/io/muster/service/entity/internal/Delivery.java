@@ -87,8 +87,8 @@ final class Delivery implements Activation.Job {
         Optional<ShardLeader.Permit> admitted =
                 message.token() == leader.token() ? Optional.of(() -> {}) : leader.admit(message.id());
         if (admitted.isEmpty()) {
-            record(new InboxCommand.Failed(
-                    message.id(), ShardLeader.ATTEMPTS_MAX + " deliveries during which the JVM ended", -1));
+            record(InboxCommand.Failed.dead(
+                    message.id(), ShardLeader.ATTEMPTS_MAX + " deliveries during which the JVM ended"));
             return;
         }
         InboxCommand outcome;
@@ -120,8 +120,8 @@ final class Delivery implements Activation.Job {
         leader.write(outcome);
         String result = "done";
         if (outcome instanceof InboxCommand.Failed failed) {
-            result = failed.backoff() < 0 ? "dead" : "failed";
-            if (failed.backoff() < 0) {
+            result = failed.isDead() ? "dead" : "failed";
+            if (failed.isDead()) {
                 Driver.LOG.log(
                         Level.ERROR,
                         ServiceCodes.DEAD_LETTER + " " + this + " is a dead letter after " + failed.failure());
@@ -204,7 +204,7 @@ final class Delivery implements Activation.Job {
                 return threw(failed.cause());
             }
             if (result instanceof SqlSteps.Foreign foreign) {
-                return new InboxCommand.Failed(message.id(), foreign.reason(), -1);
+                return InboxCommand.Failed.dead(message.id(), foreign.reason());
             }
             worker.count(entity, "stalled");
             leader.node().host().sleep(Driver.IDLE);
@@ -273,10 +273,10 @@ final class Delivery implements Activation.Job {
         boolean dead = delivery >= entity.type().maxDeliveries() || wouldRepeatCycle(thrown);
         Activation.Waiting resumed = dead || lastTurn == null ? null : lastTurn.timedOutWait();
         worker.change(() -> entity.resumedWait = resumed);
-        return new InboxCommand.Failed(
-                message.id(),
-                Names.shown(Secrets.masked(UserFailures.describe(thrown), secrets), 500),
-                dead ? -1 : backoff);
+        String failure = Names.shown(Secrets.masked(UserFailures.describe(thrown), secrets), 500);
+        return dead
+                ? InboxCommand.Failed.dead(message.id(), failure)
+                : new InboxCommand.Failed(message.id(), failure, backoff);
     }
 
     /**

@@ -7,6 +7,20 @@ import java.util.List;
 /**
  * How the space of one shard is used. Failures and receipts are <em>protected</em>: they stay until they expire.
  *
+ * <table>
+ * <caption>The reserves, which keep one kind of data from stopping all work</caption>
+ * <tr><th>Reserve<th>Share of the limit<th>Rule
+ * <tr><td>{@link #budget}<td>3/4<td>With more protected bytes, the largest types may be refused new starts.
+ * <tr><td>{@code smallTypes}<td>1/8<td>The types that are not refused hold at most this many protected bytes.
+ * <tr><td>{@code failureReserve}<td>1/8<td>Protected bytes in this last part of the limit are not charged, so that
+ *     other types and entities can work when failures alone fill the shard.
+ * <tr><td>{@code replyReserve}<td>1/4<td>This many bytes of keyed replies, which stay for hours, are not charged to
+ *     work that leaves no such reply.
+ * <tr><td>{@code startMargin}<td>1/8<td>Once replies fill their reserve, a start of the largest types must leave this
+ *     much space free.
+ * <tr><td>{@code overdraft}<td>1/8<td>A parent waits to start a child only if the shard would exceed its limit by more.
+ * </table>
+ *
  * @param limit the {@code muster.shard.max-bytes} of the node that has answered
  * @param used the estimated size of the shard
  * @param finished the part of {@code used} that closed executions and receipts take; 0 below command level 4
@@ -67,43 +81,54 @@ public record ShardUsage(
         return limit / 4 * 3;
     }
 
+    private long smallTypes() {
+        return limit / 8;
+    }
+
+    private long failureReserve() {
+        return limit / 8;
+    }
+
+    private long replyReserve() {
+        return limit / 4;
+    }
+
+    private long startMargin() {
+        return limit / 8;
+    }
+
+    private long overdraft() {
+        return limit / 8;
+    }
+
     /** Returns the bytes that eviction cannot free now. */
     public long occupied() {
         return used - evictable;
     }
 
-    /**
-     * Returns the size that new work is checked against. Protected bytes in the last eighth of the limit do not count,
-     * so that other types and entities can still work when failures alone fill the limit.
-     */
+    /** Returns the size that new work is checked against. */
     long charged() {
-        return occupied() - Math.clamp(protectedBytes() - (limit - limit / 8), 0, limit / 8);
+        return occupied() - Math.clamp(protectedBytes() - (limit - failureReserve()), 0, failureReserve());
     }
 
-    /**
-     * Returns the size that work is checked against if it leaves no keyed reply. Replies stay for hours, so they
-     * must not take the last quarter of the room of such work.
-     */
+    /** Returns the size that work is checked against if it leaves no keyed reply. */
     long chargedBesideReplies() {
-        return charged() - Math.min(replies, limit / 4) - Math.max(0, replies - limit);
+        return charged() - Math.min(replies, replyReserve()) - Math.max(0, replies - limit);
     }
 
-    /** Returns by how much a start would take more than half of the room that keyed replies must leave. */
+    /** Returns how many bytes of the start margin a start of the given size would take; not positive if none. */
     long crowding(long bytes) {
-        return replies < limit / 4 ? 0 : chargedBesideReplies() + bytes + limit / 8 - limit;
+        return replies < replyReserve() ? 0 : chargedBesideReplies() + bytes + startMargin() - limit;
     }
 
-    /**
-     * Returns whether finished work leaves no room for {@code bytes}, even if the shard may exceed its limit by an
-     * eighth. That state ends by itself over time.
-     */
+    /** Returns whether finished work leaves no space for {@code bytes}, even with the overdraft. Time ends that. */
     public boolean overfilled(long bytes) {
-        return chargedBesideReplies() + bytes > limit + limit / 8 && used - finished + bytes <= limit;
+        return chargedBesideReplies() + bytes > limit + overdraft() && used - finished + bytes <= limit;
     }
 
     /**
-     * Returns the types for which a new start of the given size is refused, the largest first. The remaining types
-     * together hold at most an eighth of the limit. A shard that can keep all failures and all results refuses none.
+     * Returns the types for which a new start of the given size is refused, the largest first. A shard that can keep
+     * all failures and all results refuses none.
      */
     public List<Holder> refused(long bytes) {
         long rest = protectedBytes();
@@ -116,7 +141,7 @@ public record ShardUsage(
     private List<Holder> largest() {
         long rest = protectedBytes();
         int count = 0;
-        while (rest > limit / 8) {
+        while (rest > smallTypes()) {
             rest -= holders.get(count++).bytes();
         }
         return holders.subList(0, count);

@@ -99,7 +99,16 @@ public sealed interface InboxCommand {
     record PutStates(List<SavedStates.State> states, boolean overwrite) implements InboxCommand {}
 
     /** Counts a failed delivery. A negative back-off makes the message a dead letter. */
-    record Failed(String id, String failure, long backoff) implements InboxCommand {}
+    record Failed(String id, String failure, long backoff) implements InboxCommand {
+        /** Returns the command that makes a message a dead letter. */
+        public static Failed dead(String id, String failure) {
+            return new Failed(id, failure, -1);
+        }
+
+        public boolean isDead() {
+            return backoff < 0;
+        }
+    }
 
     /** Puts a dead letter back into its inbox. */
     record Requeue(String id) implements InboxCommand {}

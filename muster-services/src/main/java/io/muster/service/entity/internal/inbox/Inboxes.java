@@ -330,7 +330,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     }
 
     private void fail(Message message, InboxCommand.Failed failed, PartContext<InboxCommand> context) {
-        boolean dead = failed.backoff() < 0;
+        boolean dead = failed.isDead();
         StoredMessage.State state = dead ? StoredMessage.State.DEAD : StoredMessage.State.RETRYING;
         messages.put(
                 message.id(),

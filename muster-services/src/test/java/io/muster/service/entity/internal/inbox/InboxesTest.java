@@ -32,7 +32,7 @@ class InboxesTest {
 
     private String deadLetter() {
         String id = enqueue(0, 0);
-        shard.apply(new InboxCommand.Failed(id, "failed", -1), 0);
+        shard.apply(InboxCommand.Failed.dead(id, "failed"), 0);
         return id;
     }
 

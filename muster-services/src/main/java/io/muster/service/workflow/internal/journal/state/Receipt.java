@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.UUID;
 
 /**
- * What a repeated start must know of an execution. A shard keeps no more of an evicted one.
+ * What a repeated start must know of an execution. After eviction, only this remains.
  *
  * @param runId the id of the execution
  * @param state its state
