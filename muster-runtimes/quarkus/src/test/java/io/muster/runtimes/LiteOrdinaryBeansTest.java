@@ -168,7 +168,7 @@ class LiteOrdinaryBeansTest {
     void onlyTheWritesThatDependOnTheirNodeGetAWarning() throws IOException {
         List<String> warnings = Files.readAllLines(Path.of("target/test.log")).stream()
                 .filter(line -> line.contains("MUSTER-112"))
-                // The file also holds earlier runs.
+                // Each start of the application in this run repeats its warnings.
                 .map(line -> line.substring(line.indexOf("MUSTER-")))
                 .distinct()
                 .toList();
