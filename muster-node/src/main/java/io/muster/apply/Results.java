@@ -28,12 +28,6 @@ final class Results<T> {
         return size;
     }
 
-    /** Returns the value with the lowest key, such as a sequence number, or null if this ring buffer is empty. */
-    @Nullable
-    T first() {
-        return size == 0 ? null : results[first];
-    }
-
     /**
      * Returns the lowest key, such as a command's sequence number, under which this ring buffer holds a value. The
      * buffer must not be empty.
@@ -74,22 +68,6 @@ final class Results<T> {
         results[slot(rank)] = result;
         size++;
         return null;
-    }
-
-    /**
-     * Removes and returns the value stored under a key, such as a sequence number, or returns null if there is none.
-     */
-    @Nullable
-    T remove(long number) {
-        T dropped = find(number);
-        if (dropped != null) {
-            for (int at = rank(number); at > 0; at--) {
-                numbers[slot(at)] = numbers[slot(at - 1)];
-                results[slot(at)] = results[slot(at - 1)];
-            }
-            removeFirst();
-        }
-        return dropped;
     }
 
     /**

@@ -36,14 +36,6 @@ public record JwtRules(
         audiences = List.copyOf(audiences);
     }
 
-    /**
-     * Returns rules that require a token to have an expiry time, one of the given issuers and one of the given
-     * audiences. An empty list accepts any issuer or audience.
-     */
-    public static JwtRules of(List<String> issuers, List<String> audiences) {
-        return new JwtRules(issuers, audiences, null, null, false);
-    }
-
     /** Checks a token's claims against these rules, and returns the time at which the token ceases to be valid. */
     Instant check(Map<String, List<String>> claims, Instant now) throws JwtException {
         require(claims, "iss", issuers);

@@ -27,10 +27,7 @@ class ResultsTest {
                 long number = i + random.nextLong(spread);
                 Stored result = stored(i);
                 assertSame(model.put(number, result), results.put(number, result));
-                if (random.nextInt(9) == 0) {
-                    long gone = i + random.nextLong(-spread, spread);
-                    assertSame(model.remove(gone), results.remove(gone));
-                }
+
                 while (model.size() > keeps) {
                     assertEquals(model.firstKey(), results.firstNumber());
                     assertSame(model.pollFirstEntry().getValue(), results.removeFirst());
@@ -38,7 +35,7 @@ class ResultsTest {
                 long asked = i + random.nextLong(-2L * spread, 2L * spread);
                 assertSame(model.get(asked), results.find(asked));
                 assertEquals(model.size(), results.size());
-                assertSame(model.isEmpty() ? null : model.firstEntry().getValue(), results.first());
+                assertEquals(model.firstKey(), results.firstNumber());
             }
             assertEquals(model.keySet().toString(), results.toString());
             for (Map.Entry<Long, Stored> each : model.entrySet()) {

@@ -24,7 +24,7 @@ class JwtVerifierTest {
     private static final Instant NOW = Instant.ofEpochSecond(1000);
     private static final String CLAIMS = "{'sub':'n1','exp':2000}";
     private static final String SECRET = "0123456789abcdef".repeat(4);
-    private static final JwtRules ANY = JwtRules.of(List.of(), List.of());
+    private static final JwtRules ANY = new JwtRules(List.of(), List.of(), null, null, false);
     private static final JwtRules STRICT =
             new JwtRules(List.of("a", "b"), List.of("x", "y"), Duration.ofMinutes(15), Duration.ofMinutes(5), false);
 

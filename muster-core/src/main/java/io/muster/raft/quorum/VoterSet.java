@@ -57,11 +57,6 @@ public final class VoterSet {
         return false;
     }
 
-    /** Returns the zero-based position of a voter, or a negative value if the node is not a voter. */
-    public int indexOf(long key) {
-        return Arrays.binarySearch(keys, key);
-    }
-
     /** Returns the node key of the voter at a zero-based position. */
     public long key(int position) {
         return keys[position];

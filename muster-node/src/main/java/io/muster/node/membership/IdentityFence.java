@@ -41,16 +41,8 @@ public final class IdentityFence {
      *
      * @param newest supplies the newest configuration, even if it is not committed. If only committed configurations
      *     counted, two up-to-date members could wait forever for a third member
-     */
-    public IdentityFence(int group, long self, PeerAdmission admission, Supplier<Membership> newest) {
-        this(group, self, admission, newest, () -> true);
-    }
-
-    /**
-     * Creates a filter that drops the votes and acknowledgements of group members whose data directory was replaced.
-     *
-     * <p>{@code logComplete} tells whether the local log still has every entry that this node has acknowledged. While
-     * {@code logComplete} returns false, this node takes no part in elections.
+     * @param logComplete tells whether the local log still has every entry that this node has acknowledged; while it
+     *     returns false, this node takes no part in elections
      */
     public IdentityFence(
             int group, long self, PeerAdmission admission, Supplier<Membership> newest, BooleanSupplier logComplete) {

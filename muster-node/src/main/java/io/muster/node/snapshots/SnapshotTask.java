@@ -157,10 +157,6 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
 
         final Runnable then;
 
-        public Forget(int group) {
-            this(group, () -> {});
-        }
-
         public Forget(int group, Runnable then) {
             this.group = group;
             this.then = then;

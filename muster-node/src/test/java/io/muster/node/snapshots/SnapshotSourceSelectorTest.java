@@ -251,7 +251,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         Snapshots.take(leader.store, 2, 100, 500);
         follower.offer(leader, 1, mark, other);
         run(1);
-        follower.snapshotWorker.tasks().offer(new SnapshotTask.Forget(1));
+        follower.snapshotWorker.tasks().offer(new SnapshotTask.Forget(1, () -> {}));
         follower.offer(leader, 2, mark);
         run(1000);
         assertEquals(List.of("fetched 2/100"), follower.reports);

@@ -40,13 +40,9 @@ public final class ProblemChanges {
         this.lastingNanos = lasting.toNanos();
     }
 
-    /** Returns the changes to post, given the cluster's problems at the monotonic time {@code now}. */
-    public List<Change> update(ProblemMonitor.View view, long now) {
-        return update(view, now, problem -> false);
-    }
-
     /**
-     * Like the other {@code update}, but delays an {@code expected} problem until it has lasted longer than a restart.
+     * Returns the changes to post, given the cluster's problems at the monotonic time {@code now}. An {@code expected}
+     * problem is delayed until it has lasted longer than a restart.
      */
     public List<Change> update(ProblemMonitor.View view, long now, Predicate<Problem> expected) {
         List<Change> changes = new ArrayList<>();

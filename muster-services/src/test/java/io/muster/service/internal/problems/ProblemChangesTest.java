@@ -15,7 +15,7 @@ class ProblemChangesTest {
     private Set<String> posters = Set.of("n2");
 
     private List<String> at(long now, Problem... problems) {
-        return changes.update(new ProblemMonitor.View(List.of(problems), posters), now).stream()
+        return changes.update(new ProblemMonitor.View(List.of(problems), posters), now, problem -> false).stream()
                 .map(change -> (change.solved() ? "-" : "+")
                         + change.problem().kind()
                         + change.problem().example())
