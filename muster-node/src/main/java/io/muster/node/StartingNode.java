@@ -21,7 +21,6 @@ import io.muster.codes.NodeCodes;
 import io.muster.duty.Duty;
 import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
-import io.muster.inspect.JoinWait;
 import io.muster.node.bootstrap.StartupPhase;
 import io.muster.node.client.Watches;
 import io.muster.node.storage.GroupIds;
@@ -337,7 +336,7 @@ final class StartingNode implements RunningNode {
     }
 
     /** A group handle that refuses calls until the node runs, and then delegates to the real group. */
-    private final class PendingGroup implements Group, RefusedIds, JoinWait {
+    private final class PendingGroup implements Group, RefusedIds {
         private final String name;
         private final @Nullable ClientSession session;
 
@@ -353,11 +352,6 @@ final class StartingNode implements RunningNode {
             }
             Group group = node.group(name);
             return session == null ? group : group.in(session);
-        }
-
-        @Override
-        public boolean waitsToJoin() {
-            return startupPhase.joins() && opened == null && failure == null;
         }
 
         @Override

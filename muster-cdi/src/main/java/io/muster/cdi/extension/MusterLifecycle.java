@@ -2,6 +2,7 @@ package io.muster.cdi.extension;
 
 import io.muster.ClusterEvent;
 import io.muster.ClusterStatus;
+import io.muster.DeploymentRejectedException;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.cdi.extension.model.Addon;
@@ -89,9 +90,8 @@ public final class MusterLifecycle {
     private @Nullable BeanManager startedIn;
     private volatile @Nullable ClassLoader application;
     private @Nullable String resetRefusal = "it has not started. Call it from a @BeforeEach method";
-    private volatile Problems checked = new Problems();
     private volatile CallMeters meters = CallMeters.NONE;
-    private volatile LocalState local = new LocalState(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
+    private volatile LocalState local = new LocalState(Map.of(), Map.of(), Set.of(), Map.of(), Set.of());
     private volatile ClusterStatus.Phase phase = ClusterStatus.Phase.STARTING;
 
     public MusterLifecycle(
@@ -132,7 +132,6 @@ public final class MusterLifecycle {
         }
         local = LocalValueCheck.check(deployment, container, problems);
         StorageLookup.check(container, problems);
-        checked = problems;
     }
 
     /** Adds the problems that need bean resolution to a deployment that fails before {@link #validate}. */
@@ -249,13 +248,17 @@ public final class MusterLifecycle {
         observer = calls;
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
         Map<String, BeanStateMachine> machines = new HashMap<>();
-        List<String> found = new ArrayList<>(checked.hazards());
+        List<String> hazards = new ArrayList<>();
         deployment.byGroup().forEach((group, beans) -> {
             BeanStateMachine machine = machine(group, beans, plain, container);
-            found.addAll(machine.hazards());
+            hazards.addAll(machine.hazards());
             machines.put(group, machine);
             handlers.put(group, machine);
         });
+        if (!hazards.isEmpty() && !CdiKeys.onlyWarns(deployment.config())) {
+            throw new DeploymentRejectedException(hazards);
+        }
+        hazards.forEach(hazard -> LOG.log(Level.WARNING, hazard));
         // The node may replay a write, which calls a facade, before its start returns.
         router = new CallRouter(
                 this,
@@ -266,11 +269,7 @@ public final class MusterLifecycle {
                 ReadAnalysis.threadBoundReads(container),
                 local.contextUses());
         router.recordIn(startup);
-        MusterNode node = HazardGate.start(
-                deployment.config(),
-                found,
-                config -> MusterNode.start(
-                        config, services.after(handlers), 0, StorageLookup.find(container), PeerBeans.find(container)));
+        MusterNode node = MusterNode.start(deployment.config(), services.after(handlers), 0, StorageLookup.find(container), PeerBeans.find(container));
         running = node;
         phase = ClusterStatus.Phase.RUNNING;
         // Register before the services do: only the first listener receives the events since the node's start.
@@ -278,9 +277,7 @@ public final class MusterLifecycle {
         try {
             node.listen(events);
             services.attach(node, container);
-            services.listProblems(() -> calls == null
-                    ? found
-                    : Stream.concat(found.stream(), calls.findings().stream()).toList());
+            services.listProblems(() -> calls == null ? List.of() : calls.findings());
             published.start(node.host());
         } catch (RuntimeException | Error e) {
             events.discard();
@@ -305,10 +302,6 @@ public final class MusterLifecycle {
         machine.copyWith(use -> copies.run(
                 beans, container, local, () -> new ReplicaInstances(beans, container, targets, byClass), code, use));
         machine.startsWorkIn(local.startingWork());
-        List<String> errors = new ArrayList<>(checked.each(Severity.HAZARD));
-        errors.addAll(machine.hazards());
-        boolean lowers = deployment.config().get(CdiKeys.CHECKS_DETERMINISM).equals("warn");
-        code.recordFindings(errors, lowers ? checked.each(Severity.WARNING) : List.of());
         return machine;
     }
 

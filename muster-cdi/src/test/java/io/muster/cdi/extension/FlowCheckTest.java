@@ -55,7 +55,7 @@ class FlowCheckTest {
         List<String> found = problems(NondeterministicBeans.Diverging.class, "error");
         assertOnePerMethod("error MUSTER-1121", NondeterministicBeans.Diverging.class, found);
         assertHas(
-                check(NondeterministicBeans.Diverging.class, "error").each(Severity.HAZARD),
+                found,
                 "uses UUID.randomUUID() in Diverging.deep -> Ids.next -> Ids.random, which can differ between"
                         + " replicas and affects the state field Shop.names. Write Replayable.randomUUID() instead.");
         assertHas(found, "affects the result. Write Replayable.clock().millis() instead");
@@ -157,7 +157,6 @@ class FlowCheckTest {
         List<String> found = new ArrayList<>();
         problems.warnings().forEach(line -> found.add("warning " + line));
         problems.rejection().ifPresent(rejection -> rejection.problems().forEach(line -> found.add("error " + line)));
-        problems.hazards().forEach(line -> found.add("error " + line));
         return found;
     }
 }

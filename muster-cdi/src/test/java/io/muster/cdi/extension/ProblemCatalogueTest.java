@@ -363,7 +363,7 @@ class ProblemCatalogueTest {
         LocalValueCheck.check(reader.model(), manager, problems);
         List<String> found = new ArrayList<>(problems.warnings());
         found.addAll(
-                problems.rejection().map(DeploymentRejectedException::problems).orElseGet(problems::hazards));
+                problems.rejection().map(DeploymentRejectedException::problems).orElse(List.of()));
         return found;
     }
 

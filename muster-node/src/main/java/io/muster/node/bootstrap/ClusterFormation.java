@@ -220,11 +220,6 @@ public final class ClusterFormation implements StartupPhase {
     }
 
     @Override
-    public boolean joins() {
-        return joins;
-    }
-
-    @Override
     public String waitReason() {
         String open = silent().isEmpty() ? "" : "waiting for an answer from " + silent();
         String refused = policy.rejections();

@@ -16,9 +16,4 @@ public sealed interface StartupPhase extends ProbeReceiver permits ClusterFormat
 
     /** Returns a message for the operator that says what the node is waiting for before its startup can continue. */
     String waitReason();
-
-    /** Returns whether the node has no data, and may only join an existing cluster. Thread-safe. */
-    default boolean joins() {
-        return false;
-    }
 }

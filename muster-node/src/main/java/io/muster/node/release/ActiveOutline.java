@@ -99,11 +99,10 @@ final class ActiveOutline {
 
     private void compare(CodeOutline mine, long release, CodeOutline active) {
         group.state().release().code().onActive(active);
-        List<String> added = file.newErrors(group.id(), mine, active);
         known = new Known(
                 release,
                 active,
-                added.isEmpty() ? mine.misreadState(active) : "it adds a mistake: " + added.getFirst(),
+                mine.misreadState(active),
                 mine.conflictWith(active, true),
                 mine.conflictWith(active, false));
     }

@@ -10,7 +10,6 @@ import io.muster.log.LogDevice;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.record.RecordFormat;
-import io.muster.release.BuildFindings;
 import io.muster.release.CodeOutline;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The entry with the negated number of a release holds its label in UTF-8, instead of an outline. The entry with
  * that number plus 2^48 holds the fingerprint of a release that has no label, and the process that
- * recorded it, as two int64. The empty entry with that number plus 2^49 marks a release that has been active.
+ * recorded it, as two int64. Earlier versions have also written an empty entry with that number plus 2^49.
  *
  * <p>A missing or damaged file counts as empty, and the earlier builds are then unknown.
  */
@@ -51,7 +50,6 @@ public final class OutlineFile {
     private static final int BYTES_MAX = 64 << 20;
     private static final int OUTLINES_MAX = 24;
     private static final long FINGERPRINT = 1L << 48;
-    private static final long WAS_ACTIVE = 2 * FINGERPRINT;
 
     private static final class Group {
         private final SequencedMap<Long, byte[]> outlines = new LinkedHashMap<>();
@@ -183,21 +181,6 @@ public final class OutlineFile {
         }
     }
 
-    /** Returns the errors that a build adds to the deployed one. A rollback adds none, and an old record shows none. */
-    synchronized List<String> newErrors(int group, CodeOutline build, CodeOutline deployed) {
-        BuildFindings own = BuildFindings.of(build).orElse(null);
-        if (own == null || own.errors().isEmpty()) {
-            return List.of();
-        }
-        boolean rollsBack = of(group).outlines.entrySet().stream()
-                .filter(entry -> entry.getKey() > 0 && get(group, entry.getKey() + WAS_ACTIVE) != null)
-                .flatMap(entry -> BuildFindings.of(CodeOutline.decode(entry.getValue())).stream())
-                .anyMatch(earlier -> earlier.files() == own.files());
-        return rollsBack
-                ? List.of()
-                : BuildFindings.of(deployed).map(own::addedSince).orElse(List.of());
-    }
-
     /** Adds an outline, which is durable after the next {@link #save}. */
     synchronized void put(int group, long release, byte[] outline) {
         Group known = of(group);
@@ -219,9 +202,6 @@ public final class OutlineFile {
     /** Records the active release of a group. */
     synchronized void onActive(int group, long release) {
         if (of(group).active != release) {
-            if (of(group).active != 0) {
-                put(group, of(group).active + WAS_ACTIVE, new byte[0]);
-            }
             of(group).active = release;
             save();
         }

@@ -16,7 +16,6 @@ import io.muster.raft.EntryKind;
 import io.muster.raft.Restored;
 import io.muster.raft.SnapshotMark;
 import io.muster.release.ApplicationCode;
-import io.muster.release.BuildFindings;
 import io.muster.release.CodeOutline;
 import io.muster.release.LocalRelease;
 import io.muster.release.ReleaseKey;
@@ -64,12 +63,8 @@ public final class StoredDataCheck {
      *
      * @param ids the id of each group
      * @return why the build does not fit the data, starting with an error code, or null
-     * @throws DeploymentRejectedException if the build has an error that the deployed one lacks
      */
     public @Nullable String check(Map<String, CommandHandler> handlers, Map<String, Integer> ids) {
-        if (!config.client()) {
-            refuseNewErrors(handlers, ids);
-        }
         for (Map.Entry<String, CommandHandler> group : handlers.entrySet()) {
             String problem = check(group.getKey(), Objects.requireNonNull(ids.get(group.getKey())), group.getValue());
             if (problem != null) {
@@ -78,35 +73,6 @@ public final class StoredDataCheck {
             }
         }
         return null;
-    }
-
-    private void refuseNewErrors(Map<String, CommandHandler> handlers, Map<String, Integer> ids) {
-        List<String> all = List.of();
-        boolean deployed = false;
-        for (Map.Entry<String, CommandHandler> group : handlers.entrySet()) {
-            CodeOutline own = group.getKey().startsWith("muster-") ? null : CodeOutline.of(group.getValue());
-            int id = Objects.requireNonNull(ids.get(group.getKey()));
-            if (own != null) {
-                // Without an active release, this is the outline of the last build.
-                byte[] stored = outlines.get(id, outlines.active(id));
-                List<String> added =
-                        stored == null ? List.of() : outlines.newErrors(id, own, CodeOutline.decode(stored));
-                if (!added.isEmpty()) {
-                    throw new DeploymentRejectedException(added);
-                }
-                deployed |= stored != null || hasData(id);
-                all = BuildFindings.of(own).map(BuildFindings::errors).orElse(all);
-            }
-        }
-        // These are the first beans of a cluster that has run only services.
-        if (!deployed && !all.isEmpty() && ids.values().stream().anyMatch(this::hasData)) {
-            throw new DeploymentRejectedException(all);
-        }
-    }
-
-    private boolean hasData(int group) {
-        return storage.log().groups().contains(group)
-                && storage.log().restored(group).terms().lastIndex() > 1;
     }
 
     private @Nullable String check(String group, int id, CommandHandler handler) {

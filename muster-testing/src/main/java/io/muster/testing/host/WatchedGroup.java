@@ -9,7 +9,6 @@ import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
-import io.muster.inspect.JoinWait;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
 import io.muster.testing.sim.SimHost;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * A group decorator that records calls for the linearizability check. Typed commands and asynchronous reads are not
  * recorded, because replicated beans do not use them.
  */
-final class WatchedGroup implements Group, JoinWait {
+final class WatchedGroup implements Group {
     private final String node;
     private final Group group;
     private final WatchedHandler replica;
@@ -76,11 +75,6 @@ final class WatchedGroup implements Group, JoinWait {
         List.copyOf(open.values())
                 .forEach(call -> call.completeExceptionally(
                         new CommandTimeoutException("node " + node + " crashed while the call was in flight", null)));
-    }
-
-    @Override
-    public boolean waitsToJoin() {
-        return group instanceof JoinWait starting && starting.waitsToJoin();
     }
 
     @Override

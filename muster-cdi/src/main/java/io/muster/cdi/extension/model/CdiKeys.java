@@ -41,6 +41,11 @@ public final class CdiKeys implements ModuleKeys {
             .optional("the runtime's default")
             .describe("Bean name or JNDI name of the `DataSource` for the outbox and for methods with `sql = true`.");
 
+    /** Returns whether a mistake that loses or forks data is only logged. */
+    public static boolean onlyWarns(MusterConfig config) {
+        return config.get(CHECKS_DETERMINISM).equals("warn");
+    }
+
     /** Returns whether warnings about the application's code count as errors. */
     public static boolean isStrict(MusterConfig config) {
         return config.get(CHECKS_DETERMINISM).startsWith("strict");

@@ -54,6 +54,7 @@ public final class Problems {
             DeploymentWarnings.UNKNOWN_CALL);
 
     private static final Set<Severity> WARNINGS = Set.of(Severity.ADVICE, Severity.WARNING_2, Severity.WARNING);
+    private static final Set<Severity> STOPPING = Set.of(Severity.HAZARD, Severity.ERROR);
 
     private final TreeSet<DeploymentProblem> found = new TreeSet<>();
 
@@ -71,6 +72,9 @@ public final class Problems {
     /** Whether a review covers only the problems that it names. */
     private boolean exactReviews;
 
+    /** Whether a hazard counts as a warning. */
+    private boolean onlyWarns;
+
     public Problems() {
         this(new Places());
     }
@@ -82,6 +86,7 @@ public final class Problems {
     /** Applies the strictness of a configuration, also to the problems so far. */
     public void configure(MusterConfig config) {
         exactReviews = CdiKeys.isStrict2(config);
+        onlyWarns = CdiKeys.onlyWarns(config);
         if (CdiKeys.isStrict(config)) {
             failing = exactReviews ? Severity.WARNING_2 : Severity.WARNING;
         }
@@ -170,6 +175,8 @@ public final class Problems {
         String where = problem.where();
         if (problem.severity() == Severity.ERROR) {
             found.add(problem);
+        } else if (onlyWarns && problem.severity() == Severity.HAZARD) {
+            add(problem.with(Severity.WARNING, problem.what()));
         } else if (!places.isAcknowledged(where, exactReviews ? Reviews.naming(problem.code()) : Reviews.ALL)) {
             // A warning about a property is no mistake in the code.
             boolean fails = problem.severity().compareTo(failing) >= 0 && places.isKnown(where);
@@ -223,29 +230,16 @@ public final class Problems {
     public List<String> logged() {
         return Stream.concat(
                         warnings().stream(),
-                        entries(hidden, Set.of(Severity.HAZARD, Severity.ERROR)).stream()
+                        entries(hidden, STOPPING).stream()
                                 .map(each ->
                                         each + ". A @DeterminismReviewed hides this error without naming its number"))
                 .toList();
     }
 
-    /** Returns the problems of one severity, without merging those of one cause. */
-    public List<String> each(Severity severity) {
-        return found.stream()
-                .filter(problem -> problem.severity() == severity)
-                .map(DeploymentProblem::toString)
-                .toList();
-    }
-
-    /** Returns the problems that stop a deployment unless the cluster runs them already. */
-    public List<String> hazards() {
-        return entries(found, Set.of(Severity.HAZARD));
-    }
-
-    /** Returns the exception that lists all errors and hazards, or empty if there is no error. */
+    /** Returns the exception that lists all errors and hazards, or empty if there are none. */
     public Optional<DeploymentRejectedException> rejection() {
-        return found.stream().anyMatch(problem -> problem.severity() == Severity.ERROR)
-                ? Optional.of(new DeploymentRejectedException(entries(found, Set.of(Severity.ERROR, Severity.HAZARD))))
+        return found.stream().anyMatch(problem -> STOPPING.contains(problem.severity()))
+                ? Optional.of(new DeploymentRejectedException(entries(found, STOPPING)))
                 : Optional.empty();
     }
 

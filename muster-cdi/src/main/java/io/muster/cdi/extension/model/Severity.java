@@ -8,10 +8,7 @@ public enum Severity {
     WARNING_2,
     /** A warning of the first set, which stops the deployment under {@code strict} too. That set never grows. */
     WARNING,
-    /**
-     * The code loses or forks data. That stops the deployment, unless the cluster runs that mistake already. It is
-     * then listed as a problem.
-     */
+    /** The code loses or forks data. That stops the deployment, except under {@code warn} or after a review. */
     HAZARD,
     /** The problem stops the deployment. */
     ERROR

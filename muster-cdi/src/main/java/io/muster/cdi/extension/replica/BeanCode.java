@@ -15,7 +15,6 @@ import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.state.StateField;
-import io.muster.release.BuildFindings;
 import io.muster.release.CodeOutline;
 import io.muster.release.StartedWork;
 import jakarta.enterprise.inject.Any;
@@ -59,8 +58,6 @@ public final class BeanCode {
     private @Nullable Long fingerprint;
     private CodeFingerprint.@Nullable Covered former;
     private @Nullable Analysis analysis;
-    private List<String> errors = List.of();
-    private List<String> lowered = List.of();
 
     /** The results of reading the class files, which are not kept. */
     private record Analysis(ApplicationContent content, CodeOutline outline) {}
@@ -146,14 +143,8 @@ public final class BeanCode {
         return analysis().content;
     }
 
-    /** Sets the {@link BuildFindings} of the outline. Call it before the node starts. */
-    public synchronized void recordFindings(List<String> foundErrors, List<String> loweredErrors) {
-        errors = foundErrors;
-        lowered = loweredErrors;
-    }
-
-    synchronized CodeOutline outline() {
-        return new BuildFindings(content().hash() ^ fingerprint(), errors, lowered).addTo(analysis().outline);
+    CodeOutline outline() {
+        return analysis().outline;
     }
 
     private synchronized Analysis analysis() {

@@ -89,9 +89,8 @@ public final class LocalValueCheck {
         this.bean = bean;
 
         this.problems = problems;
-        boolean onlyWarn = deployment.config().get(CdiKeys.CHECKS_DETERMINISM).equals("warn");
         this.releases = ReleaseKey.of(deployment.config()).mode();
-        this.certain = onlyWarn ? Severity.WARNING : Severity.HAZARD;
+        this.certain = CdiKeys.onlyWarns(deployment.config()) ? Severity.WARNING : Severity.HAZARD;
         this.data = data;
         this.table = new MethodTable(bean.type(), new Problems());
         Set<String> nodeLocal = Set.copyOf(List.of(
@@ -394,7 +393,7 @@ public final class LocalValueCheck {
         }
         DataFlow flow = local.flow(DataFlow.Role.WRITE);
         try {
-            // These are not yet mistakes, so they must not stop a cluster that tolerates the read.
+            // These are not yet mistakes, so they are only warnings.
             reportWrite(read, new Analysis(flow, flow.analyze(read)), Severity.WARNING);
             Codecs codecs = new Codecs().forBeans(deployment.byClass().keySet());
             MethodReader.parameterProblems(codecs, bean.javaClass(), read)
