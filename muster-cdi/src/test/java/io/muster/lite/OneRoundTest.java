@@ -5,6 +5,7 @@ import static io.muster.lite.DeploymentMessages.assertNamesHold;
 import static io.muster.lite.DeploymentMessages.deploy;
 import static io.muster.lite.DeploymentMessages.deployBoth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.muster.ApplyContext;
 import io.muster.Replayable;
@@ -126,8 +127,7 @@ class OneRoundTest {
             DeploymentReader reader = new DeploymentReader(beans, ConfigProvider.getConfig(), new Problems());
             var unused = reader.read(List.of(beans.createAnnotatedType(Limits.class)), List.of());
             LocalState local = LocalValueCheck.check(reader.model(), beans, new Problems());
-            assertEquals(List.of(), local.seeds().get(Limits.class));
-            assertEquals(1, local.settings().get(Limits.class).size());
+            assertFalse(local.seeded().contains(Limits.class));
         }
     }
 

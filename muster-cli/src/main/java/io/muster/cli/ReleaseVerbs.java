@@ -36,7 +36,8 @@ final class ReleaseVerbs implements Callable<Integer> {
         List<Administration.ReleaseStatus> all = releases().status();
         cli.output.either(all, () -> {
             if (all.isEmpty()) {
-                cli.output.line("no group has releases: set muster.release=auto");
+                cli.output.line(
+                        "no group has releases: remove muster.release=off, or give a state machine a codeVersion()");
             }
             all.forEach(this::print);
         });

@@ -111,7 +111,7 @@ class ReleaseVerbsTest {
     @Test
     void refusesCommandsForWhichNothingWaits() {
         try (TestCluster cluster = new TestCluster(directory, "n1").startAll()) {
-            assertContains(cluster.muster("release"), "set muster.release=auto");
+            assertContains(cluster.muster("release"), "remove muster.release=off");
             assertContains(cluster.muster(MusterCli.FAILED, "release", "switch").err(), "MUSTER-0614");
 
             cluster.deploy("n1", new Builds.Plain());

@@ -139,10 +139,10 @@ public final class RuntimeKeys {
                     + " This time comes on top of `muster.shutdown.timeout`.");
 
     public static final ConfigKey<Optional<String>> RELEASE = KEYS.text("muster.release")
-            .optional("`auto` in a new cluster; any other keeps its mode")
+            .optional("`auto`")
             .describe("`auto` lets a deployment change replicated beans: only nodes with the same code"
                     + " apply writes, and the group switches to new code when at least half of the voters with"
-                    + " state run it. `off` starts a cluster without releases. Any other text means `auto`, and counts"
+                    + " state run it. `off` keeps a cluster without releases. Any other text means `auto`, and counts"
                     + " as part of the code.");
 
     public static final ConfigKey<String> CONFIG_UNKNOWN = KEYS.choice("muster.config.unknown", "error", "warn")

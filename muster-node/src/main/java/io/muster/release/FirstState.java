@@ -3,7 +3,6 @@ package io.muster.release;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.List;
 
 /**
  * The state that a node's code has constructed, before any snapshot or command. It may differ between nodes, because
@@ -13,11 +12,8 @@ import java.util.List;
  * target has added, so one node of the target copies its first state into the log too.
  */
 public interface FirstState {
-    /** Returns a warning for each value that is known to differ between nodes. It applies without releases. */
-    List<String> differences();
-
-    /** Returns what to log without releases: the differences, and the settings that writes depend on. */
-    List<String> warnings();
+    /** Returns whether a value is known to depend on the node. */
+    boolean mayDiffer();
 
     /** Writes the parts that the state of the active release may lack, as at least one byte. Thread-safe. */
     void write(OutputStream out);

@@ -142,7 +142,7 @@ public final class BackupCheck {
             }
             if (trial.unprotected()) {
                 findings.warning(group + " has no active release, so its writes must not change, which this check"
-                        + " cannot see. Deploy muster.release=auto first");
+                        + " cannot see. Turn releases on first");
             }
         } else if (part.id() < 0) {
             findings.warning(group + " was created at run time, and is not checked");

@@ -11,7 +11,6 @@ import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.LocalState;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
-import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.StartupCalls;
 import io.muster.cdi.extension.replica.BeanCode;
 import io.muster.cdi.extension.replica.BeanStateMachine;
@@ -46,7 +45,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -269,7 +267,12 @@ public final class MusterLifecycle {
                 ReadAnalysis.threadBoundReads(container),
                 local.contextUses());
         router.recordIn(startup);
-        MusterNode node = MusterNode.start(deployment.config(), services.after(handlers), 0, StorageLookup.find(container), PeerBeans.find(container));
+        MusterNode node = MusterNode.start(
+                deployment.config(),
+                services.after(handlers),
+                0,
+                StorageLookup.find(container),
+                PeerBeans.find(container));
         running = node;
         phase = ClusterStatus.Phase.RUNNING;
         // Register before the services do: only the first listener receives the events since the node's start.

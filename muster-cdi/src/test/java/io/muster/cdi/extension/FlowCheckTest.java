@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.Container;
 import io.muster.cdi.extension.model.Problems;
-import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.validation.checks.LocalValueCheck;
 import io.muster.cdi.extension.validation.declarations.DeploymentReader;
 import io.smallrye.config.PropertiesConfigSource;

@@ -162,6 +162,25 @@ class BeanRolloutTest {
     }
 
     @Test
+    void noMemberOpensTheFirstReleaseWhileAnotherReportsAReplay() {
+        cluster.properties.put("muster.release", "off");
+        cluster.startAll(First.Bank.class);
+        cluster.on(1, First.Bank.class).deposit("bob", 5_000);
+        for (int node = 1; node <= 2; node++) {
+            assertEquals(5_000, cluster.on(node, First.Bank.class).balance("bob"));
+            cluster.administration(node).snapshot(GROUP, TIMEOUT);
+        }
+        assertEquals(5_000, cluster.on(3, First.Bank.class).balance("bob"));
+        cluster.properties.remove("muster.release");
+        List.of(1, 2, 3).forEach(cluster::stop);
+        List.of(1, 2, 3).forEach(node -> cluster.start(node, Second.Bank.class));
+
+        cluster.await(3, () -> String.valueOf(cluster.status(3).warning()).contains("MUSTER-0621 group"));
+        cluster.await(1, () -> String.valueOf(cluster.status(1).warning()).contains("member 'n3' is replaying"));
+        assertNull(cluster.release(1).active());
+    }
+
+    @Test
     void theKeyTakesEffectWhenTheLastMemberHasIt() {
         cluster.properties.put("muster.release", "off");
         startWithData();
@@ -170,7 +189,7 @@ class BeanRolloutTest {
         cluster.deploy(3, First.Bank.class);
         cluster.deploy(2, First.Bank.class);
         cluster.await(
-                2, () -> String.valueOf(cluster.status(2).warning()).contains("member 'n1' runs without the key"));
+                2, () -> String.valueOf(cluster.status(2).warning()).contains("member 'n1' runs with releases off"));
         assertNull(cluster.release(2).active());
         cluster.deploy(1, First.Bank.class);
 

@@ -2,6 +2,8 @@ package io.muster.cdi.release;
 
 import static io.muster.cdi.release.BeanCluster.GROUP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -169,14 +170,32 @@ class CrashedBuildTest {
     }
 
     @Test
-    void anExistingClusterKeepsItsMode() {
+    void anExistingClusterGetsReleases() {
         cluster.properties.put("muster.release", "off");
         cluster.startAll(First.Bank.class);
-        cluster.on(1, First.Bank.class).deposit("ada", 1);
+        cluster.on(1, First.Bank.class).deposit("ada", 5_000);
         cluster.properties.remove("muster.release");
         cluster.startAll(First.Bank.class);
-        assertEquals(2, cluster.on(1, First.Bank.class).deposit("ada", 1));
-        assertEquals(Optional.empty(), cluster.administration(1).release(GROUP));
+        assertNotNull(cluster.release(1).active());
+        cluster.startAll(Second.Bank.class);
+        assertEquals(5_000, cluster.on(1, Second.Bank.class).balance("ada"));
+    }
+
+    @Test
+    void aReplayByChangedCodeDoesNotBecomeTheFirstRelease() {
+        cluster.properties.put("muster.release", "off");
+        cluster.startAll(First.Bank.class);
+        cluster.on(1, First.Bank.class).deposit("ada", 5_000);
+        cluster.properties.remove("muster.release");
+        cluster.startAll(Second.Bank.class);
+        assertEquals(100, cluster.on(1, Second.Bank.class).balance("ada"));
+        assertNull(cluster.release(1).active());
+        String warning = String.valueOf(cluster.status(1).warning());
+        assertTrue(warning.contains("MUSTER-0613") && warning.contains("MUSTER-0621 group"), warning);
+
+        cluster.startAll(First.Bank.class);
+        assertEquals(5_000, cluster.on(1, First.Bank.class).balance("ada"));
+        assertNotNull(cluster.release(1).active());
     }
 
     @Test

@@ -2,12 +2,10 @@ package io.muster.cdi.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Replayable;
 import io.muster.cdi.Migrate;
 import io.muster.cdi.Replicated;
-import io.muster.cdi.Warnings;
 import io.muster.cdi.Write;
 import io.muster.scope.ProbeScope;
 import io.muster.testing.Sim;
@@ -85,27 +83,6 @@ class FirstStateTest {
             for (String node : sim.nodes()) {
                 assertEquals(first.subList(1, 2), sim.bean(node, Keys.class).all());
             }
-        }
-    }
-
-    @Replicated("Keys")
-    public static class NoKeys {
-        @Write
-        public void removeFirst() {}
-    }
-
-    @Test
-    void aClusterWithoutReleasesIsToldOfItsSeeds(@TempDir Path directory) {
-        try (BeanCluster cluster = new BeanCluster(directory, 1);
-                Warnings warnings = new Warnings()) {
-            cluster.useSmallSegments();
-            cluster.properties.put("muster.release", "off");
-            cluster.startAll(NoKeys.class);
-            cluster.on(1, NoKeys.class).removeFirst();
-            cluster.properties.remove("muster.release");
-            cluster.startAll(Keys.class);
-            cluster.await(1, () -> !warnings.with("MUSTER-1128 Keys.keys").isEmpty());
-            assertTrue(warnings.with("MUSTER-1128").getFirst().contains("muster.release=auto"));
         }
     }
 

@@ -65,6 +65,6 @@ record Difference(
         return where + ". Different builds may have applied "
                 + (forked.isEmpty() ? "its writes" : String.join(", ", forked))
                 + ", so no replica is repaired automatically. Finish or undo the rollout. If the states still differ,"
-                + " choose the right one with 'muster adopt'. Set muster.release=auto to change writes safely";
+                + " choose the right one with 'muster adopt'. Change writes only while a release is active";
     }
 }

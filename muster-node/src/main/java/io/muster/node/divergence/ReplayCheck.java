@@ -96,7 +96,7 @@ public final class ReplayCheck {
     private void report(Level level, String outcome) {
         String text = CODE + " group " + group + " has replayed " + String.join(", ", writes)
                 + " with other code than first applied them. " + outcome + ". If a write has changed, deploy the"
-                + " previous build before the next snapshot, and set muster.release=auto. Otherwise take a snapshot"
+                + " previous build before the next snapshot, and let it open a release. Otherwise take a snapshot"
                 + " and restart";
         finding = new Finding(text, List.copyOf(writes));
         LOG.log(level, text);

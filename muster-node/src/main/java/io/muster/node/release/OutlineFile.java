@@ -18,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <pre>
- * file  = int32 CRC-32C of the rest, bool whether the cluster may be new, group, ...
+ * file  = int32 CRC-32C of the rest, bool true (ignored), group, ...
  * group = int id, int active release, int count, (int release, bin outline), ...
  * </pre>
  *
@@ -58,7 +57,6 @@ public final class OutlineFile {
 
     private final LogDevice files;
     private final Map<Integer, Group> groups = new TreeMap<>();
-    private boolean mayBeNew;
     private byte[] stored = {};
 
     /** Reads the file of a node whose storage has just been opened. */
@@ -67,9 +65,6 @@ public final class OutlineFile {
         if (files.exists(NAME)) {
             read();
         }
-        // A log with at most one entry counts as new, because the first entry holds only the initial members.
-        mayBeNew |= storage.log().groups().stream()
-                .allMatch(group -> storage.log().restored(group).terms().lastIndex() <= 1);
     }
 
     private void read() {
@@ -81,7 +76,7 @@ public final class OutlineFile {
                 return;
             }
             Unpacker in = new Unpacker(content);
-            mayBeNew = in.bool();
+            var unused = in.bool();
             while (!in.isAtEnd()) {
                 Group group = of(in.integer(1, Integer.MAX_VALUE));
                 group.active = in.integer();
@@ -110,14 +105,6 @@ public final class OutlineFile {
 
     private Group of(int group) {
         return groups.computeIfAbsent(group, any -> new Group());
-    }
-
-    /**
-     * Returns whether the cluster may be new: a Muster version that writes this file created the data directory, either
-     * empty or from a backup with releases.
-     */
-    synchronized boolean mayBeNew() {
-        return mayBeNew;
     }
 
     /** Returns the group's active release as this node last recorded it, or 0. */
@@ -193,10 +180,9 @@ public final class OutlineFile {
         }
     }
 
-    /** Records the active release of a snapshot that came without this file, and that its cluster uses releases. */
+    /** Records the active release of a snapshot that came without this file. */
     synchronized void onRestored(int group, long release) {
         of(group).active = release;
-        mayBeNew = true;
     }
 
     /** Records the active release of a group. */
@@ -209,11 +195,8 @@ public final class OutlineFile {
 
     /** Replaces the file if it has changed. A failure is only logged, so that a node with a full disk can start. */
     synchronized void save() {
-        if (!mayBeNew && groups.values().stream().allMatch(group -> group.outlines.isEmpty() && group.active == 0)) {
-            return;
-        }
         Packer out = new Packer();
-        out.bool(mayBeNew);
+        out.bool(true);
         groups.forEach((id, group) -> {
             out.integer(id);
             out.integer(group.active);

@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.codes.NodeCodes;
 import io.muster.node.state.ReleaseView;
 import java.time.Duration;
 import java.util.Map;
@@ -8,22 +9,24 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether the first release of a group may open. Versions of Muster that do not serve {@link ReleaseRequests}
- * halt at a release entry. All members that keep state must therefore have {@code muster.release} enabled, and must run
- * the code that has applied the commands so far.
+ * Finds out whether the first release of a group may open. All members that keep state must ask for releases, and must
+ * run the code that has applied the commands so far. None may have replayed them with changed code.
  *
- * <p>A group that has never had a command does not wait for equal code. If the group is also new to this node, it does
- * not wait for absent members either. A new cluster thus has releases from its first write.
+ * <p>A group that has never had a command waits neither for equal code nor for absent members. A new cluster thus has
+ * releases from its first write.
  */
 final class ReleaseActivation {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
+    private static final String REPLAYED =
+            "is replaying its log, or reports a replay by changed code (" + NodeCodes.REPLAYED_BY_CHANGED_CODE + ")";
 
     private final ReleasedGroup group;
     private final Map<Long, CompletableFuture<byte[]>> answers = new TreeMap<>();
     private boolean asking;
     private boolean possible;
+    private boolean unused;
     private long askAt;
     private volatile @Nullable String obstacle;
 
@@ -61,22 +64,25 @@ final class ReleaseActivation {
     }
 
     private void judge(ReleaseView view) {
-        boolean unused = group.state().lastCommand() == 0;
+        unused = group.state().lastCommand() == 0;
         // Waits while the replicas differ: the first switch copies one replica's state to all, and it may be the wrong
         // one.
         String found = group.state().divergence() == null ? null : "the replicas differ";
+        if (!unused && group.state().hasDoubtfulReplay()) {
+            found = "this node " + REPLAYED;
+        }
         possible = true;
         for (Map.Entry<Long, CompletableFuture<byte[]>> each : answers.entrySet()) {
             String member = "member '" + ReleasedGroup.nameOf(view, each.getKey()) + "' ";
             CompletableFuture<byte[]> answer = each.getValue();
             if (answer.isCompletedExceptionally() && !ReleaseRequests.isDeclined(answer)) {
-                // A member that is alive but has not answered yet may run a version without releases.
+                // A member that is alive but has not answered yet may have turned releases off.
                 possible &= !group.node().alive(each.getKey());
-                found = unused && (group.state().startedEmpty() || !group.hasKey())
-                        ? found
-                        : member + "cannot be reached";
+                found = unused ? found : member + "cannot be reached";
             } else if (answer.isCompletedExceptionally() || ReleaseRequests.release(answer.resultNow()) == 0) {
-                found = member + "runs without the key";
+                found = member + "runs with releases off";
+            } else if (!unused && ReleaseRequests.release(answer.resultNow()) == ReleaseRequests.DOUBTFUL) {
+                found = member + REPLAYED;
             } else if (!unused && ReleaseRequests.release(answer.resultNow()) != group.own()) {
                 found = member + "runs other code";
             }
@@ -86,12 +92,13 @@ final class ReleaseActivation {
     }
 
     /**
-     * Returns whether this node may rely on its survey. Without {@code muster.release}, it must know that the group has
-     * never had a command, and only a leader that has applied its whole log knows that.
+     * Returns whether this node may rely on its survey. If that assumes a group that has never had a command, only a
+     * leader that has applied its whole log may.
      */
     private boolean knowsEnough() {
-        return group.hasKey()
+        return !unused
                 || (group.leads()
-                        && group.state().term() == group.local().status().term());
+                        && group.state().term() == group.local().status().term()
+                        && group.state().lastCommand() == 0);
     }
 }

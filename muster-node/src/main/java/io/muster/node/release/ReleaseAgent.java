@@ -236,7 +236,6 @@ final class ReleaseAgent implements ReleasedState.Observer {
         }
         if (ledger.active() == 0) {
             boolean asks = group.asksForReleases();
-            log.onAsks(asks, activation.obstacle());
             if (asks && activation.survey(view)) {
                 health.comparison().step(view);
                 if (health.comparison().hasPassed(view) && areKeysStored(view)) {

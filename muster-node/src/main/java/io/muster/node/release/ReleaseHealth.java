@@ -191,7 +191,7 @@ final class ReleaseHealth {
             if (obstacle.get() != null) {
                 early = true;
             }
-            if (!group.asksForReleases()) {
+            if (!group.asksForReleases() || obstacle.get() != null) {
                 return idleMigration(group);
             }
             return early || !quorum ? null : NodeCodes.STANDBY + " the first release is opening" + lastAbort(view);
@@ -214,7 +214,7 @@ final class ReleaseHealth {
                 ? null
                 : DeploymentErrors.MIGRATION + " " + migration
                         + ": is a @Migrate that would never run, because this cluster has no"
-                        + " releases. Deploy muster.release=auto first, without the migration";
+                        + " releases. Turn releases on first, in a deployment without the migration";
     }
 
     private @Nullable String whyNotAdmitted(ReleaseView view) {
@@ -317,9 +317,9 @@ final class ReleaseHealth {
         ReleaseView view = group.view();
         if (view.ledger().active() == 0) {
             String found = obstacle.get();
-            if (found != null && group.hasKey()) {
+            if (found != null && group.asksForReleases()) {
                 return NodeCodes.RELEASES_NOT_IN_FORCE + " muster.release is not in force yet, because " + found
-                        + ". Until all members run this build with the key, do not change a write";
+                        + ". Until all members run this build with releases on, do not change a write";
             }
             return view.ledger().aborts() == 0
                     ? null
@@ -371,12 +371,12 @@ final class ReleaseHealth {
                 : null;
     }
 
-    /** Returns the status, or null if {@code muster.release} is not enabled and the log has no release entry. */
+    /** Returns the status, or null if {@code muster.release} is off and the log has no release entry. */
     @Nullable
     ReleaseStatus status() {
         ReleaseView view = group.view();
         ReleaseLedger ledger = view.ledger();
-        if (!group.hasKey() && ledger.isEmpty()) {
+        if (!group.asksForReleases() && ledger.isEmpty()) {
             return null;
         }
         Switch pending = ledger.pending();

@@ -3,7 +3,6 @@ package io.muster.node.release;
 import io.muster.codes.NodeCodes;
 import io.muster.node.state.ReleaseView;
 import io.muster.node.telemetry.NodeLogger;
-import io.muster.release.FirstState;
 import io.muster.release.Preparation;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
@@ -26,8 +25,6 @@ final class ReleaseLog {
     private long resolved;
     private long preparation;
     private long tried = -1;
-    private boolean asked;
-    private boolean warnedOfSeeds;
     private @Nullable String warning;
 
     ReleaseLog(ReleasedGroup group, ReleaseHealth health, ReleaseLabels labels) {
@@ -61,22 +58,6 @@ final class ReleaseLog {
             LOG.log(Level.WARNING, current + " (group " + group.name() + ")");
         }
         warning = current;
-    }
-
-    /** Logs, once, that a possibly new group has begun without releases because of {@code obstacle}. */
-    void onAsks(boolean asks, @Nullable String obstacle) {
-        if (asked && !asks && obstacle != null) {
-            LOG.log(
-                    Level.INFO,
-                    "group " + group.name() + " has no releases, because " + obstacle
-                            + ". Set muster.release=auto, so that a deployment may change or delete a write");
-        }
-        FirstState first = group.state().release().code().firstState();
-        if (!asks && !warnedOfSeeds && first != null) {
-            warnedOfSeeds = true;
-            first.warnings().forEach(difference -> LOG.log(Level.WARNING, difference));
-        }
-        asked = asks;
     }
 
     private void logPreparation(ReleaseView view) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Sends and answers the requests between nodes that releases need. They share the topic of {@link ReplicaReads}.
  *
  * <pre>
- * 1 release, int wanted            the release of the node, or 0 if it asks for none; then the outline of the
- *                                  wanted release, if the node has it. Versions without precopies send
+ * 1 release, int wanted            the release of the node, 0 if it asks for none, or {@link #DOUBTFUL}; then the
+ *                                  outline of the wanted release, if the node has it. Versions without precopies send
  *                                  no wanted release, and answer with no outline.
  *                                  If wanted is the negated release of the node, what {@link ReleaseLabels}
  *                                  encodes takes the place of the outline
@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class ReleaseRequests {
+    /** Takes the place of the release of a node whose state must not become the base of the first release. */
+    static final long DOUBTFUL = -1;
+
     private static final int RELEASE = 1;
 
     private ReleaseRequests() {}
@@ -80,7 +83,7 @@ final class ReleaseRequests {
             return Resync.answer(group, in.integer());
         }
         Packer out = new Packer();
-        out.integer(group.asksForReleases() ? group.own() : 0);
+        out.integer(!group.asksForReleases() ? 0 : group.state().hasDoubtfulReplay() ? DOUBTFUL : group.own());
         long wanted = in.isAtEnd() ? 0 : in.integer();
         byte[] outline =
                 wanted > 0 ? outlines.get(group.id(), wanted) : agent.labels().encode(-wanted);

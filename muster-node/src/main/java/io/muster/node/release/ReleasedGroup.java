@@ -13,7 +13,6 @@ import io.muster.node.state.ReleaseView;
 import io.muster.node.state.ReleasedState;
 import io.muster.raft.Membership;
 import io.muster.release.ReleaseEntry;
-import io.muster.release.ReleaseKey;
 import io.muster.release.Trial;
 import io.muster.wire.NodeKey;
 import java.util.List;
@@ -23,29 +22,18 @@ import org.jspecify.annotations.Nullable;
 final class ReleasedGroup extends GroupAccess {
     private final ReleaseTasks tasks;
     private final OutcomeFile outcomes;
-    private final ReleaseKey.Mode mode;
+    private final boolean asks;
 
-    /** Creates the group. {@code mode} is {@code OFF} if {@code muster.release} is unset and the cluster is not new. */
-    ReleasedGroup(LocalGroup local, NodeAccess access, ReleaseTasks tasks, OutcomeFile outcomes, ReleaseKey.Mode mode) {
+    ReleasedGroup(LocalGroup local, NodeAccess access, ReleaseTasks tasks, OutcomeFile outcomes, boolean asks) {
         super(local, access);
         this.tasks = tasks;
         this.outcomes = outcomes;
-        this.mode = mode;
+        this.asks = asks;
     }
 
-    /** Returns whether the property {@code muster.release} enables releases. */
-    boolean hasKey() {
-        return mode == ReleaseKey.Mode.ON;
-    }
-
-    /**
-     * Returns whether this node asks for releases. If {@code muster.release} is not set, it does so only before the
-     * first write, or once the log has a release entry.
-     */
+    /** Returns whether this node asks for releases, which it does unless {@code muster.release} is off. */
     boolean asksForReleases() {
-        return hasKey()
-                || (mode == ReleaseKey.Mode.IF_NEW
-                        && (state().lastCommand() == 0 || !view().ledger().isEmpty()));
+        return asks;
     }
 
     /** Returns whether this node uses the development preset, and so must start without an operator's help. */

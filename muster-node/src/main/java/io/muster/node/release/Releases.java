@@ -16,7 +16,6 @@ import io.muster.node.state.ReleasedState;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.SnapshotMark;
-import io.muster.release.FirstState;
 import io.muster.release.ReleaseKey;
 import io.muster.snapshot.SnapshotReader;
 import io.muster.spi.CommandHandler;
@@ -59,13 +58,12 @@ public final class Releases {
         // Identifies this process. A node without storage has no incarnation, but has a new directory id at each start.
         long process = storage.metadata().metadata().incarnation()
                 ^ storage.metadata().metadata().directoryId();
-        if (!outlines.mayBeNew()) {
-            groups.values().stream()
-                    .filter(local -> local.state() instanceof ReleasedState)
-                    .forEach(local -> recoverMode(local.driver().id()));
-        }
+        groups.values().stream()
+                .filter(local -> local.state() instanceof ReleasedState)
+                .forEach(local -> recoverMode(local.driver().id()));
         groups.forEach((name, local) -> {
             if (local.state() instanceof ReleasedState state) {
+                requireNameOfCode(name, state);
                 int id = local.driver().id();
                 ReleaseTasks tasks = new ReleaseTasks(
                         id, state, access.loop().applier(id), storage.snapshots(), chunkBytes(node.config()));
@@ -73,12 +71,11 @@ public final class Releases {
                 if (durable) {
                     state.recordIn(outcomes);
                 }
-                agents.put(
-                        name, connect(new ReleasedGroup(local, access, tasks, outcomes, modeOf(name, state)), process));
+                agents.put(name, connect(new ReleasedGroup(local, access, tasks, outcomes, key.enabled()), process));
             }
         });
         outlines.save();
-        if (!node.config().client()) {
+        if (key.enabled() && !node.config().client()) {
             advise(groups, node.config());
         }
     }
@@ -102,22 +99,15 @@ public final class Releases {
         }
     }
 
-    private ReleaseKey.Mode modeOf(String group, ReleasedState state) {
-        if (key.mode() == ReleaseKey.Mode.OFF || (key.mode() == ReleaseKey.Mode.IF_NEW && !outlines.mayBeNew())) {
-            return ReleaseKey.Mode.OFF;
+    private void requireNameOfCode(String group, ReleasedState state) {
+        String unreadable =
+                key.enabled() && key.text().isEmpty() ? state.release().code().unreadable() : null;
+        if (unreadable != null) {
+            throw new DeploymentRejectedException(List.of(NodeCodes.RELEASES_NOT_IN_FORCE
+                    + " muster.release cannot name the code of group " + group + ", because the class file of "
+                    + unreadable + " cannot be read, or its archive cannot be listed."
+                    + " Set the key to the version of your build"));
         }
-        String unreadable = key.text().isEmpty() ? state.release().code().unreadable() : null;
-        if (unreadable == null) {
-            return key.mode();
-        }
-        String problem = NodeCodes.RELEASES_NOT_IN_FORCE + " muster.release cannot name the code of group " + group
-                + ", because the class file of " + unreadable
-                + " cannot be read, or its archive cannot be listed." + " Set the key to the version of your build";
-        if (key.mode() == ReleaseKey.Mode.ON) {
-            throw new DeploymentRejectedException(List.of(problem));
-        }
-        LOG.log(Level.WARNING, problem + ", or never change a write");
-        return ReleaseKey.Mode.OFF;
     }
 
     /** Returns where a group's reads go while this node is on standby, or null if the group has no releases. */
@@ -149,10 +139,6 @@ public final class Releases {
         if (migration != null) {
             throw new DeploymentRejectedException(List.of(migration));
         }
-        FirstState first = group.state().release().code().firstState();
-        if (first != null && !group.asksForReleases() && outlines.active(group.id()) == 0) {
-            first.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
-        }
         byte[] outline = outlines.get(group.id(), OutlineFile.LAST_BUILD);
         if (outline != null) {
             outlines.put(group.id(), group.own(), outline);
@@ -168,15 +154,10 @@ public final class Releases {
     }
 
     private void advise(Map<String, LocalGroup> groups, MusterConfig config) {
-        boolean enabled = key.mode() == ReleaseKey.Mode.ON;
-        if (key.mode() == ReleaseKey.Mode.IF_NEW && !outlines.mayBeNew() && !agents.isEmpty()) {
-            LOG.log(Level.INFO, "set muster.release=auto, so that a deployment may change or delete a write");
-        }
         groups.forEach((name, local) -> {
             boolean ofApplication =
                     !name.startsWith("muster-") && !local.state().handler().equals(CommandHandler.NONE);
-            if (enabled
-                    && ofApplication
+            if (ofApplication
                     && !agents.containsKey(name)
                     && !config.membership().witness()) {
                 LOG.log(
@@ -217,7 +198,8 @@ public final class Releases {
      */
     public void saveAtStop(long deadline) {
         for (ReleaseAgent agent : agents.values()) {
-            if (durable && (agent.group().hasKey() || agent.group().state().hasActiveRelease())) {
+            if (durable
+                    && (agent.group().asksForReleases() || agent.group().state().hasActiveRelease())) {
                 StopSnapshot.take(agent.group(), storage.files(), directoryId.getAsLong(), deadline);
             }
         }
@@ -233,7 +215,7 @@ public final class Releases {
         ReleaseAgent agent = agents.get(group);
         if (agent == null || !agent.group().state().hasActiveRelease()) {
             throw ReleaseCommands.refused(
-                    group, "it has no active release on this node. Set muster.release=auto, and call no witness");
+                    group, "it has no active release on this node. Remove muster.release=off, and call no witness");
         }
         return new ReleaseCommands(agent, timeout);
     }

@@ -1,7 +1,6 @@
 package io.muster.node.release;
 
 import io.muster.CommandRejectedException;
-import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.apply.ApplyLimits;
 import io.muster.apply.Envelope;

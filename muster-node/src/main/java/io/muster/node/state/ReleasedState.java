@@ -129,9 +129,14 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         return applied() < stored.index() && term() <= stored.term();
     }
 
-    /** Returns whether the log held no more than the initial members when this process started. */
-    public boolean startedEmpty() {
-        return stored.index() <= 1;
+    /**
+     * Returns whether changed code may have replayed writes to another state, in a group without a release. The earlier
+     * build can still restore the state from the log, so neither a release nor a snapshot at the stop may replace it.
+     */
+    public boolean hasDoubtfulReplay() {
+        DivergenceDetector detector = detector();
+        return !hasActiveRelease()
+                && (isReplaying() || (detector != null && detector.replay().warning() != null));
     }
 
     /**
@@ -350,7 +355,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
     private boolean firstStatesDiffer() {
         FirstState first = release.code().firstState();
-        return first != null && !first.differences().isEmpty();
+        return first != null && first.mayDiffer();
     }
 
     /** Returns whether the state is this node's own first state, which the first release is going to replace. */
@@ -404,6 +409,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
                         && !isPreparing(this)
                         && !isDiverged()
                         && !isDirty()
+                        && !hasDoubtfulReplay()
                         && applied() > 0
                 ? mark()
                 : null;

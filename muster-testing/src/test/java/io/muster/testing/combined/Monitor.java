@@ -19,7 +19,7 @@ final class Monitor {
     static final String REPORTS = "reported differences";
 
     private static final Pattern ROUTINE = Pattern.compile("\\w+ (Member|Node|Quorum|Leadership|SnapshotTaken"
-            + "|ApplyHalted|Diverged|opened the log|set muster.release"
+            + "|ApplyHalted|Diverged|opened the log"
             + "|.*\\((Member|Node|Quorum|Leadership)\\w+, term=)");
 
     private final CombinedRun run;

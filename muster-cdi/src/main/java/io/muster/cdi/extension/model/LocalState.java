@@ -3,7 +3,6 @@ package io.muster.cdi.extension.model;
 import io.muster.release.ContextUse;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,15 +12,13 @@ import java.util.Set;
  * @param caches for each replicated class, its transient fields that reads fill and writes invalidate
  * @param outsideBuffers for a class with a batch hook, the name of a field of another class that writes fill and the
  *     hook changes
- * @param seeds for each replicated class, the warnings about first values that apply if its cluster has no releases
- * @param settings for each replicated class, the warnings about settings that apply if its cluster has no releases
+ * @param seeded the replicated classes whose first state may differ between nodes
  * @param contextUses the reads that use or may use the request or the thread of their caller
  * @param startingWork the writes that can start a job, a workflow or a publication
  */
 public record LocalState(
         Map<Class<?>, Set<Field>> caches,
         Map<Class<?>, String> outsideBuffers,
-        Map<Class<?>, List<String>> seeds,
-        Map<Class<?>, List<String>> settings,
+        Set<Class<?>> seeded,
         Map<Method, ContextUse> contextUses,
         Set<Method> startingWork) {}

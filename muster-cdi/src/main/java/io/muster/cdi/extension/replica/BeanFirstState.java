@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,15 +32,8 @@ record BeanFirstState(
         Supplier<@Nullable CodeOutline> active)
         implements FirstState {
     @Override
-    public List<String> differences() {
-        return beans.stream().flatMap(bean -> plain.seedWarnings(bean).stream()).toList();
-    }
-
-    @Override
-    public List<String> warnings() {
-        return Stream.concat(
-                        differences().stream(), beans.stream().flatMap(bean -> plain.settingWarnings(bean).stream()))
-                .toList();
+    public boolean mayDiffer() {
+        return beans.stream().anyMatch(plain::isSeeded);
     }
 
     @Override

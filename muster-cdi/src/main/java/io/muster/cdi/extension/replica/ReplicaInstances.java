@@ -40,8 +40,7 @@ public final class ReplicaInstances {
     private final Map<Class<?>, Object> byClass = new HashMap<>();
     private final Map<Class<?>, List<CacheField>> caches = new HashMap<>();
     private final Map<Class<?>, String> outsideBuffers = new HashMap<>();
-    private final Map<Class<?>, List<String>> seeds = new HashMap<>();
-    private final Map<Class<?>, List<String>> settings = new HashMap<>();
+    private final Set<Class<?>> seeded = new HashSet<>();
     private final RollbackScopes rollbackScopes;
 
     /** An instance and the container objects needed to destroy it. */
@@ -218,8 +217,7 @@ public final class ReplicaInstances {
      * after {@link #inject()}.
      */
     public void recordLocalState(LocalState local) {
-        seeds.putAll(local.seeds());
-        settings.putAll(local.settings());
+        seeded.addAll(local.seeded());
         outsideBuffers.putAll(local.outsideBuffers());
         byClass.forEach((type, instance) -> caches.put(
                 type,
@@ -228,14 +226,9 @@ public final class ReplicaInstances {
                         .toList()));
     }
 
-    /** Returns the warnings about the first values of a bean, for a cluster without releases. */
-    List<String> seedWarnings(ReplicatedBean<?> bean) {
-        return seeds.getOrDefault(bean.javaClass(), List.of());
-    }
-
-    /** Returns the warnings about the settings that the writes of a bean use, for a cluster without releases. */
-    List<String> settingWarnings(ReplicatedBean<?> bean) {
-        return settings.getOrDefault(bean.javaClass(), List.of());
+    /** Returns whether the first state of a bean may differ between nodes. */
+    boolean isSeeded(ReplicatedBean<?> bean) {
+        return seeded.contains(bean.javaClass());
     }
 
     /** Resets the cache fields of a bean to their initial values. */

@@ -136,11 +136,10 @@ record FindingReporter(
     }
 
     /** Reports the settings that a write depends on, as problems of a cluster without releases. */
-    void settings(Problems withoutReleases) {
-        FindingReporter other = new FindingReporter(table, method, flow, findings, certain, withoutReleases);
+    void settings() {
         findings.reached().forEach((source, target) -> {
             if (source.kind() == Kind.SETTING) {
-                other.report(
+                report(
                         Severity.WARNING,
                         DeploymentWarnings.LOCAL_DEPENDENCY,
                         source,

@@ -16,7 +16,7 @@ import java.util.Set;
 /** Reports the inputs from which state fields get their first values (problem 1128). */
 record FirstValueCheck(ReplicatedBean<?> bean, LocalFields local) {
     /** Reports the inputs that can differ. Without releases, each node creates its own first state. */
-    void checkInputs(Problems found, Severity severity, String remedy) {
+    void checkInputs(Problems found, Severity severity) {
         for (Field field : LocalFields.fields(bean.javaClass())) {
             if (!LocalValueCheck.isStored(bean, field)) {
                 continue;
@@ -39,7 +39,7 @@ record FirstValueCheck(ReplicatedBean<?> bean, LocalFields local) {
                             DeploymentWarnings.LOCAL_DEPENDENCY,
                             FieldModel.name(field),
                             "is state and gets its first value from " + source.what()
-                                    + ", which can differ between replicas. " + remedy + ", so that"
+                                    + ", which can differ between replicas. Remove muster.release=off, so that"
                                     + " one node's first state enters the log. If it is safe, annotate the field"
                                     + " with @DeterminismReviewed(\"why\")"));
         }

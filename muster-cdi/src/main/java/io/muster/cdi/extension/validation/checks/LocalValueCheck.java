@@ -67,14 +67,11 @@ public final class LocalValueCheck {
     private final MethodTable table;
     private final Problems problems;
 
-    private final ReleaseKey.Mode releases;
+    private final boolean releases;
     private final Severity certain;
     private final LocalData data;
     private final Map<Method, Analysis> analyses = new LinkedHashMap<>();
     private final Set<Field> changedByWrites = new HashSet<>();
-
-    /** The warnings about settings, which apply only if the cluster turns out to have no releases. */
-    private final Problems withoutReleases = new Problems();
 
     private record Analysis(DataFlow flow, Findings findings) {}
 
@@ -89,14 +86,13 @@ public final class LocalValueCheck {
         this.bean = bean;
 
         this.problems = problems;
-        this.releases = ReleaseKey.of(deployment.config()).mode();
+        this.releases = ReleaseKey.of(deployment.config()).enabled();
         this.certain = CdiKeys.onlyWarns(deployment.config()) ? Severity.WARNING : Severity.HAZARD;
         this.data = data;
         this.table = new MethodTable(bean.type(), new Problems());
         Set<String> nodeLocal = Set.copyOf(List.of(
                 deployment.config().get(CdiKeys.NODE_LOCAL).orElse("").strip().split("\\s*,\\s*", -1)));
         InjectedValues injected = new InjectedValues(container, true, all.keySet(), nodeLocal);
-        withoutReleases.places().add(bean.javaClass());
         this.local = new LocalFields(bean.javaClass(), code, injected, (type, field) -> {
             ReplicatedBean<?> owner = all.get(type);
             return owner == null
@@ -151,12 +147,10 @@ public final class LocalValueCheck {
             System.getLogger("io.muster.cdi")
                     .log(System.Logger.Level.DEBUG, "the deployment check took " + code.interpreted() + " steps");
         }
-        Map<Class<?>, List<String>> seeds = new HashMap<>();
-        checks.forEach(check -> seeds.put(check.bean.javaClass(), check.seedsWithoutReleases()));
-        Map<Class<?>, List<String>> settings = new HashMap<>();
-        checks.stream()
-                .filter(check -> check.releases == ReleaseKey.Mode.IF_NEW)
-                .forEach(check -> settings.put(check.bean.javaClass(), check.withoutReleases.warnings()));
+        Set<Class<?>> seeded = checks.stream()
+                .filter(LocalValueCheck::mayBeginDifferently)
+                .map(check -> check.bean.javaClass())
+                .collect(Collectors.toSet());
         Map<Method, ContextUse> contextUses = new HashMap<>();
         checks.forEach(check -> check.addContextUses(contextUses));
         Set<Method> startingWork = checks.stream()
@@ -164,7 +158,7 @@ public final class LocalValueCheck {
                 .filter(each -> each.getValue().flow().trace().startsWork)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
-        return new LocalState(caches, buffers, seeds, settings, contextUses, startingWork);
+        return new LocalState(caches, buffers, seeded, contextUses, startingWork);
     }
 
     /** Adds the reads, and the helpers that run as reads. Two beans may inherit one method. */
@@ -295,8 +289,8 @@ public final class LocalValueCheck {
             effects.add(bean.javaClass(), effect);
         });
         adviseSplit();
-        if (releases == ReleaseKey.Mode.OFF) {
-            new FirstValueCheck(bean, local).checkInputs(problems, certain, "Remove muster.release=off");
+        if (!releases) {
+            new FirstValueCheck(bean, local).checkInputs(problems, certain);
         }
         local.unread().forEach(problems.places()::add);
         local.unread()
@@ -375,8 +369,9 @@ public final class LocalValueCheck {
         FindingReporter reporter =
                 new FindingReporter(table, method, analysis.flow(), analysis.findings(), certain, problems);
         reporter.inWrite(data, bean.own() != null);
-        reporter.settings(releases == ReleaseKey.Mode.OFF ? problems : withoutReleases);
-
+        if (!releases) {
+            reporter.settings();
+        }
         new ComparatorCheck(bean, analysis.flow(), table.where(method), severity, problems).run();
         new UntypedValueCheck(analysis.flow(), table.where(method), problems).inWrite(bean.javaClass());
         new UntypedStateCheck(analysis.flow(), method, table.where(method), problems).run(bean);
@@ -455,14 +450,14 @@ public final class LocalValueCheck {
         }
     }
 
-    /** Returns the warnings about first values, if only the node knows whether it has releases. */
-    private List<String> seedsWithoutReleases() {
-        if (releases != ReleaseKey.Mode.IF_NEW) {
-            return List.of();
+    /** Returns whether the first release has to replace a first state that may differ between nodes. */
+    private boolean mayBeginDifferently() {
+        if (!releases) {
+            return false;
         }
         Problems seeds = new Problems();
         seeds.places().add(bean.javaClass());
-        new FirstValueCheck(bean, local).checkInputs(seeds, Severity.WARNING, "Deploy muster.release=auto first");
-        return seeds.warnings();
+        new FirstValueCheck(bean, local).checkInputs(seeds, Severity.WARNING);
+        return !seeds.isEmpty();
     }
 }

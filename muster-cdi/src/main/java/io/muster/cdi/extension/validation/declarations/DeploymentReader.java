@@ -97,9 +97,8 @@ public final class DeploymentReader {
         reading.config().ifPresent(Codecs::configure);
         // If the configuration is invalid, assume that releases are on, so that migrations are not reported too.
         client = reading.config().filter(MusterConfig::client).isPresent();
-        releases = reading.config()
-                .map(config -> ReleaseKey.of(config).mode() != ReleaseKey.Mode.OFF)
-                .orElse(true);
+        releases =
+                reading.config().map(config -> ReleaseKey.of(config).enabled()).orElse(true);
         BeanKeys.Source beanKeys = BeanKeys.Source.of(names, this::value);
         Consistency level =
                 reading.config().map(config -> config.calls().readDefault()).orElse(Consistency.LINEARIZABLE);
