@@ -69,15 +69,13 @@ class LoadableStateTest {
     }
 
     @Test
-    void aCustomComparatorStopsANewClusterAndAnExistingOneHasAWayOut() {
+    void aCustomComparatorIsRefusedAndADeployedOneHasAWayOut() {
         try (BeanCluster cluster = cluster(1)) {
             assertFails("MUSTER-1210", () -> cluster.start(1, Custom.class));
             cluster.startAll(Natural.class);
             assertFails("MUSTER-1210", () -> cluster.start(1, Custom.class));
-            // Stands for an earlier Muster, which deployed the mistake.
             cluster.properties.put("muster.checks.determinism", "warn");
             cluster.startAll(Custom.class);
-            cluster.properties.remove("muster.checks.determinism");
             cluster.administration(1).snapshot(BeanCluster.GROUP, BeanCluster.TIMEOUT);
             cluster.on(1, Custom.class).bid(70);
             cluster.await(1, () -> String.valueOf(cluster.status(1).warning()).contains("Lots.bids"));
@@ -140,6 +138,23 @@ class LoadableStateTest {
             cluster.on(1, Empty.class).set(false);
             cluster.administration(1).snapshot(BeanCluster.GROUP, BeanCluster.TIMEOUT);
             assertFalse(String.valueOf(cluster.status(1).warning()).contains("0660"));
+        }
+    }
+
+    @Test
+    void theFirstReleaseWaitsForAStateThatCanBeStored() {
+        try (BeanCluster cluster = cluster(1)) {
+            cluster.properties.put("muster.release", "off");
+            cluster.startAll(Empty.class);
+            cluster.on(1, Empty.class).set(true);
+            cluster.properties.remove("muster.release");
+            cluster.startAll(Empty.class);
+            String warning = String.valueOf(cluster.status(1).warning());
+            assertTrue(warning.contains("because the state has a value that cannot be stored"), warning);
+
+            cluster.on(1, Empty.class).set(false);
+            cluster.administration(1).snapshot(BeanCluster.GROUP, BeanCluster.TIMEOUT);
+            cluster.await(1, () -> cluster.release(1).active() != null);
         }
     }
 

@@ -103,7 +103,8 @@ class OneVerdictTest {
             cluster.useSmallSegments();
             cluster.properties.put("muster.checks.determinism", "warn");
             cluster.startAll(bean);
-            assertFalse(warnings.with(problem).isEmpty());
+            // The warning may have another number than the error.
+            assertFalse(warnings.with(problem.split(" ", 2)[1]).isEmpty());
 
             cluster.properties.remove("muster.checks.determinism");
             RuntimeException refusal = assertThrows(RuntimeException.class, () -> cluster.start(1, bean));

@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.state.Precopy;
 import io.muster.codes.NodeCodes;
@@ -46,6 +47,9 @@ final class Donor {
     private @Nullable Frozen frozen;
     private long lastId;
 
+    /** The index of the latest copy that has failed because a value cannot be stored, or 0. */
+    private long unstorableAt;
+
     Donor(ReleasedGroup group, TailReplay replay, KeyCut keys, long process) {
         this.keys = keys;
         this.group = group;
@@ -56,6 +60,11 @@ final class Donor {
     /** Makes this node the donor of a base that an operator has forced. Thread-safe. */
     void offer(long seal, List<Payload> chunks) {
         forced = new Forced(seal, chunks);
+    }
+
+    /** Returns whether the state has had a value that cannot be stored, and no snapshot has succeeded since. */
+    boolean hasUnstorableState() {
+        return group.snapshotIndex() < unstorableAt;
     }
 
     /** Frees the copies of the state. */
@@ -119,6 +128,7 @@ final class Donor {
                     NodeCodes.SWITCH_WAITS + " this node cannot supply the state of group " + group.name()
                             + " to the next release",
                     failure);
+            unstorableAt = failure instanceof NotEncodableException ? index : unstorableAt;
             sender = null;
         } else if (sender != null) {
             sender.send(progress);

@@ -23,6 +23,7 @@ final class ReleaseActivation {
             "is replaying its log, or reports a replay by changed code (" + NodeCodes.REPLAYED_BY_CHANGED_CODE + ")";
 
     private final ReleasedGroup group;
+    private final Donor donor;
     private final Map<Long, CompletableFuture<byte[]>> answers = new TreeMap<>();
     private boolean asking;
     private boolean possible;
@@ -30,7 +31,8 @@ final class ReleaseActivation {
     private long askAt;
     private volatile @Nullable String obstacle;
 
-    ReleaseActivation(ReleasedGroup group) {
+    ReleaseActivation(ReleasedGroup group, Donor donor) {
+        this.donor = donor;
         this.group = group;
         this.askAt = group.now();
     }
@@ -70,6 +72,10 @@ final class ReleaseActivation {
         String found = group.state().divergence() == null ? null : "the replicas differ";
         if (!unused && group.state().hasDoubtfulReplay()) {
             found = "this node " + REPLAYED;
+        }
+        // Each attempt would pause the writes in vain.
+        if (donor.hasUnstorableState()) {
+            found = "the state has a value that cannot be stored (replace it, and run 'muster snapshot')";
         }
         possible = true;
         for (Map.Entry<Long, CompletableFuture<byte[]>> each : answers.entrySet()) {

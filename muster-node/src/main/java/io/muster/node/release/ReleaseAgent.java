@@ -90,7 +90,6 @@ final class ReleaseAgent implements ReleasedState.Observer {
         this.process = process;
         this.stopRecord = stopRecord;
         this.ended = ended;
-        this.activation = new ReleaseActivation(group);
         this.outline = new ActiveOutline(group, outlines);
         this.labels = new ReleaseLabels(group, outlines);
         TailReplay replay = new TailReplay(group, outline);
@@ -98,6 +97,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         this.keys = new KeyCut(group, snapshots);
         this.keyFetch = new KeyFetch(group);
         this.donor = new Donor(group, replay, keys, process);
+        this.activation = new ReleaseActivation(group, donor);
         this.firstState = new FirstStateDonor(group, process);
 
         this.health = new ReleaseHealth(group, activation::obstacle, outline, replay, labels);

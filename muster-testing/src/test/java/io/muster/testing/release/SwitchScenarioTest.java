@@ -180,7 +180,7 @@ class SwitchScenarioTest {
     }
 
     @Test
-    void anOldGroupWithoutCommandsWaitsForAnAbsentMember() {
+    void anOldGroupWithoutCommandsDoesNotWaitForAnAbsentMember() {
         cluster = new JournalCluster(7, 3, 0, Map.of("muster.release", "off"));
         sim = cluster.sim;
         cluster.awaitReady();
@@ -190,15 +190,11 @@ class SwitchScenarioTest {
             cluster.configure(id, Map.of("muster.release", "auto"));
             cluster.deploy(id, A);
         }
-        sim.runFor(Duration.ofSeconds(20));
-
-        // The absent member may run an earlier version, which would halt at a release entry.
-        assertFalse(cluster.isActive("n1", A));
-        assertTrue(cluster.warning("n1").contains("member 'n3' cannot be reached"), cluster::describe);
-        assertTrue(cluster.isReady("n1"));
-        cluster.configure("n3", Map.of("muster.release", "auto"));
-        cluster.deploy("n3", A);
         cluster.await("the first release", () -> cluster.isActive("n1", A));
+
+        // A member takes part in an open release, whatever its key says.
+        cluster.deploy("n3", A);
+        cluster.await("the release on the absent member", () -> cluster.isActive("n3", A));
     }
 
     @Test
