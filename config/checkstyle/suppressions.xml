@@ -5,7 +5,7 @@
 <suppressions>
   <!-- The name of a test is its documentation. -->
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]src[\\/]test[\\/]"/>
-  <!-- Only the API needs Javadoc on each method. These packages have no type of config/api/released.txt. -->
+  <!-- Only the API needs Javadoc on each method. These packages have no type of the public API. -->
   <suppress checks="MissingJavadocMethod" files="[\\/]io[\\/]muster[\\/](apply|auth|bench|bytecode|cli|codec|codes|config|discovery|duty|example|inspect|json|node|platform|release|scope|serializer|status|tls|wire)[\\/]"/>
   <suppress checks="MissingJavadocMethod" files="[\\/]io[\\/]muster[\\/](cdi[\\/](extension|guard|health|metrics|result|service)|service[\\/](\w+[\\/])?internal|testing[\\/](files|host|nemesis))[\\/]"/>
   <!-- Its builder is released as a nested class, so it cannot move to a file of its own. -->

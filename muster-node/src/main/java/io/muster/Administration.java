@@ -21,9 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Administration {
     /** {@return the current labels of this node} */
-    default Set<String> labels() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no labels");
-    }
+    Set<String> labels();
 
     /**
      * Replaces the labels of this node until it stops. This needs no quorum. Reachable members learn of the change
@@ -32,9 +30,7 @@ public interface Administration {
      * @param labels all labels, under the rules of {@code muster.node.labels}
      * @throws IllegalArgumentException if a label is not valid; nothing has changed then
      */
-    default void setLabels(Collection<String> labels) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no labels");
-    }
+    void setLabels(Collection<String> labels);
 
     /**
      * Changes the membership of all groups of this node, in one step per group. Shards that are {@linkplain #place
@@ -139,9 +135,7 @@ public interface Administration {
      * @throws ServiceException if the node has no replica, a replica cannot be reached or runs another build, or the
      *     time runs out
      */
-    default void adoptState(String group, String id, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot adopt a state");
-    }
+    void adoptState(String group, String id, Duration timeout);
 
     /**
      * Voids the write at which a group has stopped, because it threw an {@link Error} or does not return. No replica
@@ -155,9 +149,7 @@ public interface Administration {
      * @throws ServiceException if no replica has stopped at the index, a reachable one has applied the write, or the
      *     time runs out
      */
-    default void voidWrite(String group, long index, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot void a write");
-    }
+    void voidWrite(String group, long index, Duration timeout);
 
     /**
      * Creates a group on all members, including those that are down or join later. Does nothing if a group with the
@@ -198,9 +190,7 @@ public interface Administration {
      *     a node is unsuitable, or the move does not finish in time
      * @throws IllegalArgumentException if this node has no such group
      */
-    default void place(String group, Set<String> nodes, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " places no groups");
-    }
+    void place(String group, Set<String> nodes, Duration timeout);
 
     /**
      * Takes a snapshot of a group on this node and waits until it is durable. It includes every write that was
@@ -212,9 +202,7 @@ public interface Administration {
      * @throws IllegalArgumentException if this node has no such group
      * @throws MusterException if no leader is reachable
      */
-    default void snapshot(String group, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " takes no snapshots");
-    }
+    void snapshot(String group, Duration timeout);
 
     /**
      * Writes a backup of all groups as of one instant. Any member except a witness can do this.
@@ -229,9 +217,7 @@ public interface Administration {
      * @throws BackupException if a group cannot be snapshotted here, a snapshot fails or is late, or {@code out} fails
      * @throws MusterException if a group has no reachable leader
      */
-    default Backup backup(OutputStream out, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " takes no backups");
-    }
+    Backup backup(OutputStream out, Duration timeout);
 
     /**
      * Writes a {@linkplain #backup(OutputStream, Duration) backup} with a description in its manifest.
@@ -243,9 +229,7 @@ public interface Administration {
      * @throws BackupException if the backup fails
      * @throws MusterException if a group has no reachable leader
      */
-    default Backup backup(OutputStream out, String description, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " describes no backups");
-    }
+    Backup backup(OutputStream out, String description, Duration timeout);
 
     /**
      * Writes a {@linkplain #backup(OutputStream, Duration) backup} into a directory, and then deletes the oldest ones.
@@ -274,9 +258,7 @@ public interface Administration {
      * @throws IllegalArgumentException if this node has no such group
      * @throws MusterException if no leader is reachable
      */
-    default long compact(String group, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " compacts no log");
-    }
+    long compact(String group, Duration timeout);
 
     /**
      * Reads entries of this node's log for diagnosis. This needs no quorum. A page ends early after about 1 MiB.
@@ -289,9 +271,7 @@ public interface Administration {
      * @throws IllegalArgumentException if this node has no such group, or a number is out of range
      * @throws MusterException if this node holds no replica of the group, or does not answer in time
      */
-    default LogPage log(String group, long from, int limit, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " shows no log");
-    }
+    LogPage log(String group, long from, int limit, Duration timeout);
 
     /**
      * Shows an excerpt of this node's replica for diagnosis. This needs no quorum, so the state may be stale.
@@ -304,9 +284,7 @@ public interface Administration {
      * @throws IllegalArgumentException if this node has no such group, or the limit is out of range
      * @throws MusterException if this node cannot show the state, or does not answer in time
      */
-    default StateExcerpt state(String group, String prefix, int limit, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " shows no state");
-    }
+    StateExcerpt state(String group, String prefix, int limit, Duration timeout);
 
     /**
      * Publishes a {@link ClusterEvent.Custom} to this node's listeners, management API and alert webhook, without
@@ -316,9 +294,7 @@ public interface Administration {
      * @param fields its details, which every monitor can read
      * @throws IllegalArgumentException if the event exceeds the limits of {@link ClusterEvent.Custom}
      */
-    default void publishEvent(String name, Map<String, String> fields) {
-        throw new UnsupportedOperationException(getClass().getName() + " publishes no events");
-    }
+    void publishEvent(String name, Map<String, String> fields);
 
     /**
      * Consecutive entries of one node's log.
@@ -361,9 +337,7 @@ public interface Administration {
      * @return the status; empty unless {@code muster.release} covers the group, and on a witness
      * @throws GroupException if there is no such group
      */
-    default Optional<ReleaseStatus> release(String group) {
-        return Optional.empty();
-    }
+    Optional<ReleaseStatus> release(String group);
 
     /**
      * Lets a switch between releases begin that waits because its pause may outlast {@code muster.write.timeout}. This
@@ -373,9 +347,7 @@ public interface Administration {
      * @param timeout the maximum time to wait
      * @throws ServiceException if no switch is due
      */
-    default void switchRelease(String group, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no releases");
-    }
+    void switchRelease(String group, Duration timeout);
 
     /**
      * Lets a release take the state although it has no place for some stored values, which the switch then discards.
@@ -389,9 +361,7 @@ public interface Administration {
      * @param timeout the maximum time to wait
      * @throws ServiceException if no release has failed its trial for that reason, and no such list exists
      */
-    default void acceptLoss(String group, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no releases");
-    }
+    void acceptLoss(String group, Duration timeout);
 
     /**
      * Ends a switch that waits for a node of the active release. This node applies the writes after its snapshot with
@@ -413,9 +383,7 @@ public interface Administration {
      * @return how often each write is applied again, by its name; and the prefixed counts
      * @throws ServiceException if no switch waits, this node does not run the next release, or a loss is not accepted
      */
-    default SortedMap<String, Long> forceRelease(String group, boolean dryRun, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no releases");
-    }
+    SortedMap<String, Long> forceRelease(String group, boolean dryRun, Duration timeout);
 
     /**
      * The releases of the application in one group, as far as one node has applied the log. A release is the code of

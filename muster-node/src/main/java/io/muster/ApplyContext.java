@@ -82,5 +82,5 @@ public interface ApplyContext {
      *
      * @param notice an immutable object that holds no reference into mutable state
      */
-    default void publish(Object notice) {}
+    void publish(Object notice);
 }

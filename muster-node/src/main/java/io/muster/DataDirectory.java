@@ -65,9 +65,7 @@ public interface DataDirectory {
      *
      * @param each receives each record and a read-only buffer that is valid during the call
      */
-    default void dumpPayloads(BiConsumer<? super Entry, ByteBuffer> each) {
-        dump(entry -> each.accept(entry, ByteBuffer.allocate(0)));
-    }
+    void dumpPayloads(BiConsumer<? super Entry, ByteBuffer> each);
 
     /**
      * Prepares a node with damaged data to rejoin its cluster. Does nothing if there is no damage.
@@ -121,9 +119,7 @@ public interface DataDirectory {
      * @throws BackupException if the backup is damaged or truncated, the directory holds data, or an I/O operation
      *     fails; nothing is changed
      */
-    default Backup restore(InputStream in) {
-        throw new UnsupportedOperationException(getClass().getName() + " restores no backups");
-    }
+    Backup restore(InputStream in);
 
     /** The severity of a problem found in a data directory. */
     enum Meaning {

@@ -25,9 +25,7 @@ public interface Group {
      *
      * @return true unless only other nodes hold the group
      */
-    default boolean isLocal() {
-        return true;
-    }
+    boolean isLocal();
 
     /**
      * Allocates a command id, with which a write can be retried without being applied twice. Reuse the id only to retry
@@ -102,9 +100,7 @@ public interface Group {
      * @return a future that completes with the result of each command, or exceptionally with a {@link MusterException}
      * @throws IllegalArgumentException if there is no command
      */
-    default CompletableFuture<BulkResult<byte[]>> submitAll(List<byte[]> commands, WriteOptions options) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no bulk writes");
-    }
+    CompletableFuture<BulkResult<byte[]>> submitAll(List<byte[]> commands, WriteOptions options);
 
     /**
      * Submits several encoded commands like {@link #submitAll}, and waits like {@link #call}.
@@ -114,9 +110,7 @@ public interface Group {
      * @return the result of each command
      * @throws MusterException if the entry could not be applied, or its outcome is not known
      */
-    default BulkResult<byte[]> callAll(List<byte[]> commands, WriteOptions options) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no bulk writes");
-    }
+    BulkResult<byte[]> callAll(List<byte[]> commands, WriteOptions options);
 
     /**
      * Writes several commands of the group's {@link StateMachine} like {@link #callAll}. An exception thrown by the
@@ -129,9 +123,7 @@ public interface Group {
      * @throws MusterException if the entry could not be applied, or its outcome is not known
      * @throws IllegalStateException if the group has no typed state machine
      */
-    default <R extends @Nullable Object> BulkResult<R> writeAll(List<?> commands, WriteOptions options) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no bulk writes");
-    }
+    <R extends @Nullable Object> BulkResult<R> writeAll(List<?> commands, WriteOptions options);
 
     /**
      * Runs a query on the state once the consistency level is satisfied. The query holds the group's read lock, which
@@ -171,9 +163,7 @@ public interface Group {
      * @return a future for what the query returned; it fails with the query's exception or a {@link MusterException}
      * @throws IllegalArgumentException if the level is {@code SESSION} and there is no session; see {@link #in}
      */
-    default <T extends @Nullable Object> CompletableFuture<T> readAsync(ReadOptions options, Supplier<T> query) {
-        return CompletableFuture.supplyAsync(() -> read(options, query), Thread::startVirtualThread);
-    }
+    <T extends @Nullable Object> CompletableFuture<T> readAsync(ReadOptions options, Supplier<T> query);
 
     /**
      * Runs a query without blocking the caller, like {@link #readAsync(ReadOptions, Supplier)}.
@@ -204,9 +194,7 @@ public interface Group {
      * @throws IllegalStateException if the group's state machine is no {@code QueryHandler}
      */
     @SuppressWarnings("TypeParameterUnusedInFormals") // the type of the answer is the handler's, known to the caller
-    default <A extends @Nullable Object> A query(ReadOptions options, Object query) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no typed queries");
-    }
+    <A extends @Nullable Object> A query(ReadOptions options, Object query);
 
     /**
      * Returns this node's state machine, for use in the queries of {@link #read}. Outside a query it can change at any
@@ -247,9 +235,7 @@ public interface Group {
      * @param subscriber receives a {@link Subscriber#reset} first, then the notices of later entries
      * @return a handle that ends the subscription when closed; a call of the subscriber in progress is not awaited
      */
-    default AutoCloseable subscribe(Subscriber subscriber) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not deliver notices");
-    }
+    AutoCloseable subscribe(Subscriber subscriber);
 
     /** {@return the current local status of this group, without blocking} */
     ClusterStatus status();

@@ -38,9 +38,7 @@ public interface Cluster {
     ClusterStatus status(String group);
 
     /** Returns the {@linkplain #glance(String) status without digest} of the default group, or of the only group. */
-    default ClusterStatus glance() {
-        return status();
-    }
+    ClusterStatus glance();
 
     /**
      * Returns the status of a group with a digest of 0. The cost does not depend on the size of the state, so this
@@ -49,9 +47,7 @@ public interface Cluster {
      * @param group the group name
      * @throws IllegalArgumentException if this node has no such group
      */
-    default ClusterStatus glance(String group) {
-        return status(group);
-    }
+    ClusterStatus glance(String group);
 
     /**
      * Returns the conditions of a group that can be awaited without blocking, such as a leader, a member or an index.
@@ -68,9 +64,7 @@ public interface Cluster {
     SortedMap<String, Long> metrics();
 
     /** Returns the interface for adding metrics and spans to those of this node. */
-    default Telemetry telemetry() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no telemetry");
-    }
+    Telemetry telemetry();
 
     /** Returns the operations that change membership and leadership. */
     Administration administration();
@@ -99,7 +93,5 @@ public interface Cluster {
      *
      * @param nodeId the id of a connected peer or of this node
      */
-    default Map<String, List<String>> claims(String nodeId) {
-        return Map.of();
-    }
+    Map<String, List<String>> claims(String nodeId);
 }

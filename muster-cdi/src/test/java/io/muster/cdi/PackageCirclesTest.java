@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Test;
 class PackageCirclesTest {
     /** The dependencies that close a circle and must stay, with their reasons. */
     private static final Map<String, String> FORCED = Map.of(
-            "io.muster.spi -> io.muster", "released: CommandHandler takes an ApplyContext; MusterNode takes handlers",
-            "io.muster.read -> io.muster", "released: ReadOptions has a Consistency; Group takes ReadOptions",
-            "io.muster.config -> io.muster", "the released MusterConfig.read calls the parser, which builds it");
+            "io.muster.spi -> io.muster", "API: CommandHandler takes an ApplyContext; MusterNode takes handlers",
+            "io.muster.read -> io.muster", "API: ReadOptions has a Consistency; Group takes ReadOptions",
+            "io.muster.config -> io.muster", "API: MusterConfig.read calls the parser, which builds it");
 
     private static final Pattern NOT_CODE =
             Pattern.compile("(?s)/\\*.*?\\*/|//[^\\n]*|\"\"\".*?\"\"\"|'(?:\\\\.|[^'\\\\])'|\"(?:\\\\.|[^\"\\\\])*+\"");
@@ -64,7 +64,7 @@ class PackageCirclesTest {
     }
 
     @Test
-    void onlyTheReleasedApiClosesCircles() {
+    void onlyThePublicApiClosesCircles() {
         assertEquals(Set.of(), circles(name -> name, FORCED.keySet()));
     }
 

@@ -3,6 +3,7 @@ package io.muster.cdi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
@@ -15,8 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -40,11 +39,8 @@ class UnusedCodeTest {
                         .flatMap(module -> Stream.of("classes", "test-classes")
                                 .map(kind -> ROOT.resolve("muster-" + module + "/target/" + kind)))
                         .toList());
-        Set<String> api = Pattern.compile("io\\.muster[\\w.$]*")
-                .matcher(Files.readString(ROOT.resolve("config/api/released.txt")))
-                .results()
-                .map(MatchResult::group)
-                .collect(Collectors.toSet());
+        Set<String> api =
+                PublicApi.typesIn(all.that(DescribedPredicate.describe("in a jar", UnusedCodeTest::isInAJar)));
         List<String> later = laterSources();
         List<JavaMethod> internal = all.stream()
                 .filter(type -> isInAJar(type) && !api.contains(type.getName()))

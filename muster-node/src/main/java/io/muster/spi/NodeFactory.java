@@ -65,6 +65,7 @@ public interface NodeFactory {
      *     groups
      * @param schema fingerprint of all commands that this build can apply, 0 if there is none
      * @param storage the storage of the node
+     * @param peers the authenticators and the discovery
      * @return the node
      * @throws io.muster.MusterException if the node cannot start: the port is in use, the directory is locked or
      *     belongs to another node, or the log is damaged
@@ -74,32 +75,8 @@ public interface NodeFactory {
             Map<String, CommandHandler> groups,
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
-            Storage storage);
-
-    /**
-     * Starts a node with the application's authenticators and discovery.
-     *
-     * @param config the validated configuration
-     * @param groups the state machine of each Raft group, by group name
-     * @param kinds the state machine factories for groups created at run time, by type name
-     * @param schema fingerprint of all commands that this build can apply, 0 if there is none
-     * @param storage the storage of the node
-     * @param peers the authenticators and the discovery
-     * @return the node
-     * @throws UnsupportedOperationException if {@code peers} is not empty and this factory does not support it
-     */
-    default RunningNode start(
-            MusterConfig config,
-            Map<String, CommandHandler> groups,
-            Map<String, Supplier<CommandHandler>> kinds,
-            long schema,
             Storage storage,
-            PeerExtensions peers) {
-        if (!peers.equals(PeerExtensions.NONE)) {
-            throw new UnsupportedOperationException(getClass().getName() + " supports no authenticators or discovery");
-        }
-        return start(config, groups, kinds, schema, storage);
-    }
+            PeerExtensions peers);
 
     /**
      * {@return the offline tools for the data directory of a stopped node}
@@ -114,9 +91,7 @@ public interface NodeFactory {
      *
      * @param directory an existing data directory, which this method does not change
      */
-    default Optional<String> storedNodeId(Path directory) {
-        return Optional.empty();
-    }
+    Optional<String> storedNodeId(Path directory);
 
     /**
      * Verifies a backup; this implements {@link Backup#verify}.
@@ -124,9 +99,7 @@ public interface NodeFactory {
      * @param in the backup
      * @return its description
      */
-    default Backup verify(InputStream in) {
-        throw new UnsupportedOperationException(getClass().getName() + " reads no backups");
-    }
+    Backup verify(InputStream in);
 
     /**
      * Verifies a backup that may be encrypted; this implements {@link Backup#verify(InputStream, Path)}.
@@ -135,7 +108,5 @@ public interface NodeFactory {
      * @param keyFile the file that holds the decryption keys
      * @return the description of the backup
      */
-    default Backup verify(InputStream in, Path keyFile) {
-        throw new UnsupportedOperationException(getClass().getName() + " decrypts no backups");
-    }
+    Backup verify(InputStream in, Path keyFile);
 }

@@ -79,17 +79,13 @@ public interface RunningNode extends AutoCloseable {
     Conditions when(String group);
 
     /** {@return the threads and clocks of this node} */
-    default Host host() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no host");
-    }
+    Host host();
 
     /** {@return the interface for changing members, leaders and groups} */
     Administration administration();
 
     /** {@return the interface for requests between nodes} */
-    default Requests requests() {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support requests between nodes");
-    }
+    Requests requests();
 
     /**
      * Registers a listener for future events, which are delivered in order, outside the event loop.
@@ -108,9 +104,7 @@ public interface RunningNode extends AutoCloseable {
     SortedMap<String, Long> metrics();
 
     /** {@return the interface for adding metrics and spans to those of this node} */
-    default Telemetry telemetry() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no telemetry");
-    }
+    Telemetry telemetry();
 
     /**
      * {@return the verified claims of the credential, such as a JWT, with which a node has authenticated} See {@link
@@ -118,12 +112,10 @@ public interface RunningNode extends AutoCloseable {
      *
      * @param nodeId the id of a peer or of this node
      */
-    default Map<String, List<String>> claims(String nodeId) {
-        return Map.of();
-    }
+    Map<String, List<String>> claims(String nodeId);
 
     /** Signals that this node is about to shut down; see {@link io.muster.MusterNode#prepareToClose}. */
-    default void prepareToClose() {}
+    void prepareToClose();
 
     /**
      * Stops this node within the shutdown timeout: rejects new calls, drains calls in flight, fsyncs the log and closes

@@ -52,4 +52,9 @@ public record LogEntry(long term, Instant time) implements ApplyContext {
     public UUID nextUuid() {
         return new UUID(term, index());
     }
+
+    @Override
+    public void publish(Object notice) {
+        // The entry belongs to no replica, so it has no subscribers.
+    }
 }

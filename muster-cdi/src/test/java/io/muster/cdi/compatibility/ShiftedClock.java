@@ -1,5 +1,6 @@
 package io.muster.cdi.compatibility;
 
+import io.muster.Backup;
 import io.muster.DataDirectory;
 import io.muster.MusterConfig;
 import io.muster.StateMachine;
@@ -7,13 +8,16 @@ import io.muster.node.RuntimeFactory;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
+import io.muster.spi.PeerExtensions;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -55,12 +59,28 @@ public final class ShiftedClock implements NodeFactory {
             Map<String, CommandHandler> groups,
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
-            Storage storage) {
-        return runtime.start(config, groups, kinds, schema, storage);
+            Storage storage,
+            PeerExtensions peers) {
+        return runtime.start(config, groups, kinds, schema, storage, peers);
     }
 
     @Override
     public DataDirectory data(Path directory, Storage storage) {
         return runtime.data(directory, storage);
+    }
+
+    @Override
+    public Optional<String> storedNodeId(Path directory) {
+        return runtime.storedNodeId(directory);
+    }
+
+    @Override
+    public Backup verify(InputStream in) {
+        return runtime.verify(in);
+    }
+
+    @Override
+    public Backup verify(InputStream in, Path keyFile) {
+        return runtime.verify(in, keyFile);
     }
 }

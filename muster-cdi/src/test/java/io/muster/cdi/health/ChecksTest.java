@@ -17,6 +17,7 @@ import io.muster.cdi.Container;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.cdi.service.ServiceRuntime;
+import io.muster.spi.Telemetry;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -62,6 +63,26 @@ class ChecksTest {
         @Override
         public ClusterStatus status() {
             return status("default");
+        }
+
+        @Override
+        public ClusterStatus glance() {
+            return status();
+        }
+
+        @Override
+        public ClusterStatus glance(String group) {
+            return status(group);
+        }
+
+        @Override
+        public Telemetry telemetry() {
+            throw new UnsupportedOperationException("health records nothing");
+        }
+
+        @Override
+        public Map<String, List<String>> claims(String nodeId) {
+            return Map.of();
         }
 
         @Override
@@ -197,6 +218,26 @@ class ChecksTest {
             @Override
             public ClusterStatus status(String group) {
                 return status();
+            }
+
+            @Override
+            public ClusterStatus glance() {
+                return status();
+            }
+
+            @Override
+            public ClusterStatus glance(String group) {
+                return status(group);
+            }
+
+            @Override
+            public Telemetry telemetry() {
+                throw new UnsupportedOperationException("health records nothing");
+            }
+
+            @Override
+            public Map<String, List<String>> claims(String nodeId) {
+                return Map.of();
             }
 
             @Override

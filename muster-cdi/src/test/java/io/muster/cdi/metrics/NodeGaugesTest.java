@@ -15,6 +15,7 @@ import io.muster.StateMachine;
 import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
 import io.muster.cdi.Leadership;
+import io.muster.spi.Telemetry;
 import io.muster.testing.proxy.FreePort;
 import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.PostConstruct;
@@ -248,6 +249,26 @@ class NodeGaugesTest {
         @Override
         public ClusterStatus status(String group) {
             return node.status(group);
+        }
+
+        @Override
+        public ClusterStatus glance() {
+            return node.glance(MusterNode.DEFAULT_GROUP);
+        }
+
+        @Override
+        public ClusterStatus glance(String group) {
+            return node.glance(group);
+        }
+
+        @Override
+        public Telemetry telemetry() {
+            return node.telemetry();
+        }
+
+        @Override
+        public Map<String, List<String>> claims(String nodeId) {
+            return node.claims(nodeId);
         }
 
         @Override

@@ -35,29 +35,19 @@ public interface ReplicatedCollections {
     ReplicatedCounter counter(String name);
 
     /** Returns a queue with acknowledgements. */
-    default <E> ReplicatedQueue<E> queue(String name, Class<E> elementType) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no queues");
-    }
+    <E> ReplicatedQueue<E> queue(String name, Class<E> elementType);
 
     /** Returns a multimap. Its values must be of a type that a key can have. */
-    default <K, V> ReplicatedMultimap<K, V> multimap(String name, Class<K> keyType, Class<V> valueType) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no multimaps");
-    }
+    <K, V> ReplicatedMultimap<K, V> multimap(String name, Class<K> keyType, Class<V> valueType);
 
     /** Returns a source of ordered ids. All names draw from the same source. */
-    default IdSequence idSequence(String name) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no id sequences");
-    }
+    IdSequence idSequence(String name);
 
     /** Returns a latch. */
-    default ClusterLatch latch(String name) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no latches");
-    }
+    ClusterLatch latch(String name);
 
     /** Returns a barrier. */
-    default ClusterBarrier barrier(String name) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no barriers");
-    }
+    ClusterBarrier barrier(String name);
 
     /**
      * Returns a collection by its full generic type, for values such as {@code List<String>}.
@@ -87,17 +77,11 @@ public interface ReplicatedCollections {
      * @param claim the name of the claim, 1 to 255 characters
      * @param value a value that the claim must have, 1 to 255 characters
      */
-    default void restrict(String name, String claim, String value) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no restrictions");
-    }
+    void restrict(String name, String claim, String value);
 
     /** Removes all restrictions of a name. The calling node must have their claims. */
-    default void unrestrict(String name) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no restrictions");
-    }
+    void unrestrict(String name);
 
     /** Returns the values that a name requires of each claim. Any node may ask. */
-    default Map<String, List<String>> restrictions(String name) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no restrictions");
-    }
+    Map<String, List<String>> restrictions(String name);
 }

@@ -53,9 +53,7 @@ public interface ReplicatedMap<K, V> extends ConcurrentMap<K, V>, ReplicatedObje
      * @param watcher called by one thread at a time
      * @return a handle that ends the watch when closed
      */
-    default AutoCloseable watch(K key, Consumer<Change<K, V>> watcher) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no watch on one key");
-    }
+    AutoCloseable watch(K key, Consumer<Change<K, V>> watcher);
 
     /**
      * Returns a view for use as a cache. Each write of a value through it atomically evicts the least recently written
@@ -64,7 +62,5 @@ public interface ReplicatedMap<K, V> extends ConcurrentMap<K, V>, ReplicatedObje
      * @param maxSize the most entries after a write; at least 1
      * @return the view
      */
-    default ReplicatedMap<K, V> bounded(int maxSize) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no size bound");
-    }
+    ReplicatedMap<K, V> bounded(int maxSize);
 }

@@ -72,22 +72,14 @@ public interface ReplicatedPriorityQueue<K, V>
     void clear();
 
     /** Adds or replaces several items atomically. They arrive in the order of the collection. */
-    default void putAll(Collection<Item<K, V>> items) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no putAll");
-    }
+    void putAll(Collection<Item<K, V>> items);
 
     /** Changes the value of an item, which keeps its place, and returns whether the queue has the key. */
-    default boolean updateValue(K key, V value) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no updateValue");
-    }
+    boolean updateValue(K key, V value);
 
     /** Changes the value of an item if it is the expected one, and returns whether it was. The item keeps its place. */
-    default boolean compareAndSet(K key, V expected, V value) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no compareAndSet");
-    }
+    boolean compareAndSet(K key, V expected, V value);
 
     /** Returns an iterator in the reverse order of {@link #iterator()}. */
-    default Iterator<Item<K, V>> descendingIterator() {
-        throw new UnsupportedOperationException(getClass().getName() + " has no descendingIterator");
-    }
+    Iterator<Item<K, V>> descendingIterator();
 }

@@ -82,9 +82,7 @@ public interface ClusterEntities {
      * @return the states
      * @throws IllegalArgumentException if the limit or the shard is not valid
      */
-    default List<SavedState> largestStates(String shard, int limit) {
-        throw new UnsupportedOperationException("this implementation does not list states");
-    }
+    List<SavedState> largestStates(String shard, int limit);
 
     /**
      * Deletes the saved state of an entity without running its code. This also works in a full shard, and for a type
@@ -96,9 +94,7 @@ public interface ClusterEntities {
      * @throws ServiceException if a stored call of the entity is due or running, or a member runs an older version of
      *     Muster
      */
-    default boolean deleteState(String type, String id) {
-        throw new UnsupportedOperationException("this implementation does not delete states");
-    }
+    boolean deleteState(String type, String id);
 
     /**
      * Reports each type of this node once: the registered ones now, and later ones on the thread that registers them.
@@ -106,7 +102,5 @@ public interface ClusterEntities {
      * @param listener the listener, whose failures are logged
      * @return a handle that removes the listener
      */
-    default AutoCloseable onRegistration(Consumer<EntityTypeRegistered> listener) {
-        throw new UnsupportedOperationException("this implementation does not report registrations");
-    }
+    AutoCloseable onRegistration(Consumer<EntityTypeRegistered> listener);
 }

@@ -57,14 +57,10 @@ public interface EntityContext {
      * @param api one of the entity's interfaces
      * @return a reference that stays valid after this call
      */
-    default <T> EntityRef<T> self(Class<T> api) {
-        throw new UnsupportedOperationException("this context has no reference");
-    }
+    <T> EntityRef<T> self(Class<T> api);
 
     /** {@return the name of the entity's shard, such as {@code muster-shard-3}} */
-    default String shard() {
-        throw new UnsupportedOperationException("this context has no shard");
-    }
+    String shard();
 
     /**
      * Returns whether a long method should stop: its shard is moving, its node is stopping, its stored message was
@@ -74,7 +70,5 @@ public interface EntityContext {
      *
      * @return true from that time on
      */
-    default boolean cancelRequested() {
-        return false;
-    }
+    boolean cancelRequested();
 }

@@ -46,8 +46,6 @@ public interface JobType<A extends @Nullable Object> {
      * argument and these options replaces one that waits, is parked or has ended. A running attempt is not interrupted:
      * the new job replaces it when it ends. Of several calls, the last one counts.
      *
-     * <p>The default implementation cancels and enqueues in two steps. Muster overrides it.
-     *
      * @param key the identity of the job, 1 to 255 characters
      * @param argument the argument, which may differ from the earlier one
      * @param options its delay or time, and all else as for a new job; {@code ifClosed} is ignored
@@ -56,10 +54,7 @@ public interface JobType<A extends @Nullable Object> {
      * @throws io.muster.ServiceException with {@code UNAVAILABLE}, and without any effect, while a member runs a
      *     version of Muster that lacks this method
      */
-    default WorkflowHandle<@Nullable Void> reschedule(String key, A argument, StartOptions options) {
-        cancel(key);
-        return enqueue(key, argument, options.withIfClosed(StartOptions.IfClosed.REPLACE));
-    }
+    WorkflowHandle<@Nullable Void> reschedule(String key, A argument, StartOptions options);
 
     /**
      * Enqueues many jobs under new keys.

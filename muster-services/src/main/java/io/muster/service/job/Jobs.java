@@ -72,9 +72,7 @@ public interface Jobs {
      * @param keyWindow the minimum time for which the key of an ended job refuses duplicates: 1 second to 100 years
      * @throws IllegalArgumentException if the method cannot be a job, or the window is out of range
      */
-    default void register(Object instance, String method, JobOptions options, Duration keyWindow) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support a key window");
-    }
+    void register(Object instance, String method, JobOptions options, Duration keyWindow);
 
     /**
      * {@return a message for each job that is open or scheduled, and whose code this node lacks} That is the sign of a

@@ -71,16 +71,12 @@ public interface Locks {
      * @param name 1 to 255 characters
      * @param rate the most permits in any period
      */
-    default RateLimiter rateLimiter(String name, Rate rate) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no rate limiters");
-    }
+    RateLimiter rateLimiter(String name, Rate rate);
 
     /**
      * {@return the read-write lock with the given name, without contacting the cluster}
      *
      * @param name 1 to 255 characters; {@link #lock} with this name is the write lock
      */
-    default ClusterReadWriteLock readWriteLock(String name) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no read-write locks");
-    }
+    ClusterReadWriteLock readWriteLock(String name);
 }

@@ -58,7 +58,5 @@ public interface ClusterSchedules {
      * @param name the name of the schedule
      * @throws io.muster.ServiceException with {@code CONFLICT} while a member runs an older version of Muster
      */
-    default void delete(String name) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot delete schedules");
-    }
+    void delete(String name);
 }

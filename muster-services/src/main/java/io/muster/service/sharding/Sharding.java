@@ -14,9 +14,7 @@ public interface Sharding {
     List<ShardStatus> status();
 
     /** {@return which nodes hold which shards; this asks every member, and waits a second for those that are silent} */
-    default PlacementStatus placement() {
-        throw new UnsupportedOperationException(getClass().getName() + " shows no placement");
-    }
+    PlacementStatus placement();
 
     /**
      * Makes a member give its shards to other nodes, or take shards again, until it restarts. This method does not wait
@@ -27,9 +25,7 @@ public interface Sharding {
      * @throws ServiceException if placement is off or there is no such member
      * @throws MusterException if the member does not answer
      */
-    default void setDraining(String node, boolean draining) {
-        throw new UnsupportedOperationException(getClass().getName() + " drains no nodes");
-    }
+    void setDraining(String node, boolean draining);
 
     /** {@return the weight of this node, which is {@code muster.shard.weight} at first} */
     int weight();

@@ -60,12 +60,8 @@ public interface DurableTopic<T> {
     TopicStatus status();
 
     /** {@return the name of the topic} */
-    default String name() {
-        throw new UnsupportedOperationException("this implementation has no name");
-    }
+    String name();
 
     /** {@return the type of the messages} */
-    default Type messageType() {
-        throw new UnsupportedOperationException("this implementation has no message type");
-    }
+    Type messageType();
 }

@@ -75,7 +75,5 @@ public interface Topics {
     void delete(String topic);
 
     /** {@return this node's ends of the channels of all transient topics} */
-    default List<ChannelStatus> channels() {
-        return List.of();
-    }
+    List<ChannelStatus> channels();
 }

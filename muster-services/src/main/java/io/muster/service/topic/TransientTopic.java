@@ -35,9 +35,7 @@ public interface TransientTopic<T> {
      * @param handler receives the messages
      * @return the subscription
      */
-    default Subscription subscribe(SubscriberOptions options, MessageHandler<T> handler) {
-        throw unsupported();
-    }
+    Subscription subscribe(SubscriberOptions options, MessageHandler<T> handler);
 
     /**
      * Subscribes on this node, for an application that takes the messages itself.
@@ -45,9 +43,7 @@ public interface TransientTopic<T> {
      * @param options the producers and the buffer
      * @return the subscription
      */
-    default TopicReceiver<T> receiver(SubscriberOptions options) {
-        throw unsupported();
-    }
+    TopicReceiver<T> receiver(SubscriberOptions options);
 
     /**
      * Returns a publisher that gives each of its subscribers a subscription on this node. It signals completion for
@@ -56,9 +52,7 @@ public interface TransientTopic<T> {
      * @param options the producers and the buffer of each subscription
      * @return the publisher
      */
-    default Flow.Publisher<T> publisher(SubscriberOptions options) {
-        throw unsupported();
-    }
+    Flow.Publisher<T> publisher(SubscriberOptions options);
 
     /**
      * Like {@link #producer(ProducerOptions, Consumer)}, but undelivered messages are only counted.
@@ -78,9 +72,7 @@ public interface TransientTopic<T> {
      * @return the producer
      * @throws io.muster.ServiceException if this node has an open producer of the topic
      */
-    default TopicProducer<T> producer(ProducerOptions options, Consumer<Undelivered<T>> sink) {
-        throw unsupported();
-    }
+    TopicProducer<T> producer(ProducerOptions options, Consumer<Undelivered<T>> sink);
 
     /**
      * Returns the conditions on the number of subscribers on reachable nodes. They are checked four times a second. The
@@ -89,11 +81,5 @@ public interface TransientTopic<T> {
      * @param nodes selects the nodes that count; it must not block
      * @return the conditions, whose futures behave as those of {@link Conditions}
      */
-    default Conditions.Count subscribers(Predicate<? super Member> nodes) {
-        throw unsupported();
-    }
-
-    private UnsupportedOperationException unsupported() {
-        return new UnsupportedOperationException(getClass().getName() + " has no streams");
-    }
+    Conditions.Count subscribers(Predicate<? super Member> nodes);
 }

@@ -27,9 +27,7 @@ public interface ActivityContext {
      * @param progress a value of an encodable class that is not generic, such as a number or a record
      * @throws io.muster.ServiceException with {@code CLOSED} if the attempt has been given up, and should end
      */
-    default void heartbeat(Object progress) {
-        throw new UnsupportedOperationException("heartbeat");
-    }
+    void heartbeat(Object progress);
 
     /**
      * {@return the latest {@linkplain #heartbeat progress} that an attempt at this step has stored, or empty}
@@ -37,7 +35,5 @@ public interface ActivityContext {
      * @param <T> the type of the progress
      * @param type its class
      */
-    default <T> Optional<T> checkpoint(Class<T> type) {
-        return Optional.empty();
-    }
+    <T> Optional<T> checkpoint(Class<T> type);
 }

@@ -24,7 +24,5 @@ public interface Task<T extends @Nullable Object> {
      * cancel. An attempt that has begun is not interrupted, so {@link #join} may still return a result. A task that has
      * ended is unchanged.
      */
-    default void cancel() {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot be cancelled");
-    }
+    void cancel();
 }

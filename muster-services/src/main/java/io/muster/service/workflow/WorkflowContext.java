@@ -154,9 +154,7 @@ public interface WorkflowContext {
      *
      * @param undo workflow code, usually one activity call
      */
-    default void compensateNext(Action undo) {
-        compensate(undo);
-    }
+    void compensateNext(Action undo);
 
     /**
      * Ends this run and starts the workflow again, with an empty journal, the current version and the same key. Unread
@@ -179,9 +177,7 @@ public interface WorkflowContext {
      * @param limit the maximum time to wait
      * @return the request, or empty after the limit
      */
-    default <T> Optional<Request<T>> receiveRequest(String name, Class<T> type, Duration limit) {
-        throw new UnsupportedOperationException("receiveRequest");
-    }
+    <T> Optional<Request<T>> receiveRequest(String name, Class<T> type, Duration limit);
 
     /**
      * Like {@link #receiveRequest(String, Class, Duration)}, but without a limit.
@@ -191,9 +187,7 @@ public interface WorkflowContext {
      * @param type the class of the value
      * @return the request
      */
-    default <T> Request<T> receiveRequest(String name, Class<T> type) {
-        throw new UnsupportedOperationException("receiveRequest");
-    }
+    <T> Request<T> receiveRequest(String name, Class<T> type);
 
     /**
      * Sets a value that any node can {@linkplain WorkflowExecution#published read} without a replay. It is no step, so
@@ -202,20 +196,14 @@ public interface WorkflowContext {
      * @param name the name of the value; an execution has at most 100, with 256 KiB in all
      * @param value a value of an encodable class that is not generic, such as an enum constant or a record
      */
-    default void publish(String name, Object value) {
-        throw new UnsupportedOperationException("publish");
-    }
+    void publish(String name, Object value);
 
     /**
      * {@return whether the code is repeating what an earlier replay has done} The steps that the code makes must never
      * depend on this value.
      */
-    default boolean replaying() {
-        return false;
-    }
+    boolean replaying();
 
     /** {@return a logger with the name of the workflow class, which is silent while {@link #replaying}} */
-    default System.Logger logger() {
-        throw new UnsupportedOperationException("logger");
-    }
+    System.Logger logger();
 }

@@ -82,9 +82,7 @@ public interface WorkflowExecution {
     void resume();
 
     /** {@return the description and the history, with their values} No class of the application is needed. */
-    default WorkflowDetails details() {
-        throw new UnsupportedOperationException("details");
-    }
+    WorkflowDetails details();
 
     /**
      * Continues a failed or parked execution from the step that has failed. Steps that have succeeded keep their
@@ -95,9 +93,7 @@ public interface WorkflowExecution {
      * @throws io.muster.OverloadedException if closed executions are kept in a store, and the shard's open work takes
      *     twice {@code muster.shard.max-bytes}
      */
-    default void retry() {
-        throw new UnsupportedOperationException("retry");
-    }
+    void retry();
 
     /**
      * Like {@link #retry()}, but runs all steps from {@code slot} on again. Those that have succeeded get new
@@ -106,9 +102,7 @@ public interface WorkflowExecution {
      *
      * @param slot the {@linkplain HistoryEntry#slot slot} of the first step that runs again
      */
-    default void retry(int slot) {
-        throw new UnsupportedOperationException("retry");
-    }
+    void retry(int slot);
 
     /**
      * Like {@link #retry(int)}, but all steps from the slot on get new idempotency keys. Use it if an external system
@@ -117,9 +111,7 @@ public interface WorkflowExecution {
      *
      * @param slot the {@linkplain HistoryEntry#slot slot} of the first step that runs anew
      */
-    default void retryAnew(int slot) {
-        throw new UnsupportedOperationException("retryAnew");
-    }
+    void retryAnew(int slot);
 
     /**
      * {@return the recorded activities and children that {@link #retry()} would run again, at most 10,000} A child that
@@ -127,9 +119,7 @@ public interface WorkflowExecution {
      *
      * @throws io.muster.ServiceException if the retry would be refused
      */
-    default List<RetryStep> previewRetry() {
-        throw new UnsupportedOperationException("previewRetry");
-    }
+    List<RetryStep> previewRetry();
 
     /**
      * {@return the steps that a retry from a slot would run again, as {@link #previewRetry()} does}
@@ -137,9 +127,7 @@ public interface WorkflowExecution {
      * @param slot the slot of the first step that runs again
      * @param anew true for {@link #retryAnew}, and false for {@link #retry(int)}
      */
-    default List<RetryStep> previewRetry(int slot, boolean anew) {
-        throw new UnsupportedOperationException("previewRetry");
-    }
+    List<RetryStep> previewRetry(int slot, boolean anew);
 
     /**
      * Runs a closed or parked execution again from the top, with its first input and a new run id.
@@ -148,18 +136,14 @@ public interface WorkflowExecution {
      * @throws io.muster.OverloadedException if closed executions are kept in a store, and the shard's open work takes
      *     twice {@code muster.shard.max-bytes}
      */
-    default void restart() {
-        throw new UnsupportedOperationException("restart");
-    }
+    void restart();
 
     /**
      * Deletes a closed execution, so that its key is free.
      *
      * @throws io.muster.ServiceException with {@code CONFLICT} if the execution is open
      */
-    default void delete() {
-        throw new UnsupportedOperationException("delete");
-    }
+    void delete();
 
     /**
      * {@return the value that the code has last {@linkplain WorkflowContext#publish published} under a name, or empty}
@@ -168,9 +152,7 @@ public interface WorkflowExecution {
      * @param name its name
      * @param type its class, or a sealed interface that permits it
      */
-    default <T> Optional<T> published(String name, Class<T> type) {
-        throw new UnsupportedOperationException("published");
-    }
+    <T> Optional<T> published(String name, Class<T> type);
 
     /**
      * Waits until a published value meets a condition. A value that is soon replaced may be missed.
@@ -183,10 +165,8 @@ public interface WorkflowExecution {
      * @return the value; empty at the limit, or if the execution has closed without such a value
      * @throws InterruptedException if the thread is interrupted
      */
-    default <T> Optional<T> awaitPublished(String name, Class<T> type, Predicate<? super T> condition, Duration limit)
-            throws InterruptedException {
-        throw new UnsupportedOperationException("awaitPublished");
-    }
+    <T> Optional<T> awaitPublished(String name, Class<T> type, Predicate<? super T> condition, Duration limit)
+            throws InterruptedException;
 
     /**
      * Sends a request, which is kept until the code {@linkplain WorkflowContext#receiveRequest receives} it, and waits
@@ -205,17 +185,12 @@ public interface WorkflowExecution {
      * @throws TimeoutException if there is no answer yet; the request stays
      * @throws InterruptedException if the thread is interrupted
      */
-    default <R> R request(
-            String name, Object value, Class<R> answerType, @Nullable String idempotencyKey, Duration limit)
-            throws InterruptedException, TimeoutException {
-        throw new UnsupportedOperationException("request");
-    }
+    <R> R request(String name, Object value, Class<R> answerType, @Nullable String idempotencyKey, Duration limit)
+            throws InterruptedException, TimeoutException;
 
     /**
      * {@return the journal of the current run as text, for {@link Workflows#verify(String)}} It holds all values
      * unmasked, also {@code @Sensitive} ones.
      */
-    default String export() {
-        throw new UnsupportedOperationException("export");
-    }
+    String export();
 }

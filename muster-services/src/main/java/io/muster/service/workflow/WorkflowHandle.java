@@ -34,7 +34,5 @@ public interface WorkflowHandle<O extends @Nullable Object> extends WorkflowExec
     O join(Duration limit) throws InterruptedException, TimeoutException;
 
     /** {@return whether the call that returned this handle has created the execution} */
-    default boolean created() {
-        return false;
-    }
+    boolean created();
 }

@@ -33,10 +33,8 @@ public interface WorkflowRegistry {
      * @throws IllegalArgumentException if the name is invalid or taken, the window is out of range, or a type cannot be
      *     encoded
      */
-    default <W extends WorkflowCode<?, ?>> void register(
-            Class<W> type, WorkflowOptions options, Duration keyWindow, Supplier<? extends W> instances) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not support a key window");
-    }
+    <W extends WorkflowCode<?, ?>> void register(
+            Class<W> type, WorkflowOptions options, Duration keyWindow, Supplier<? extends W> instances);
 
     /**
      * Registers each method of an interface as an activity named {@code Interface.method}.

@@ -114,10 +114,8 @@ public interface Workflows {
      * @param options a delay, a deadline, attributes, and the rule for the key of a closed execution
      * @return the execution, which tells whether this call has {@linkplain WorkflowHandle#created created} it
      */
-    default <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> start(
-            Class<? extends WorkflowCode<I, O>> type, String key, I input, StartOptions options) {
-        throw new UnsupportedOperationException("start with options");
-    }
+    <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> start(
+            Class<? extends WorkflowCode<I, O>> type, String key, I input, StartOptions options);
 
     /**
      * Starts many executions with few log entries. The call is not atomic, and is safe to repeat after a failure.
@@ -146,10 +144,8 @@ public interface Workflows {
      * @return the outcome for each key, in the order of {@code inputs}
      * @throws io.muster.OverloadedException if a shard or a queue has no room for its share
      */
-    default <I extends @Nullable Object, O extends @Nullable Object> Map<String, StartOutcome> startAll(
-            Class<? extends WorkflowCode<I, O>> type, Map<String, ? extends I> inputs, StartOptions options) {
-        throw new UnsupportedOperationException("startAll");
-    }
+    <I extends @Nullable Object, O extends @Nullable Object> Map<String, StartOutcome> startAll(
+            Class<? extends WorkflowCode<I, O>> type, Map<String, ? extends I> inputs, StartOptions options);
 
     /**
      * Sends a signal to an open execution, whatever its input. If there is none, it starts one that has the signal
@@ -168,16 +164,14 @@ public interface Workflows {
      * @throws io.muster.ServiceException with {@code CLOSED} if the key belongs to a closed execution that the options
      *     do not replace
      */
-    default <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> signalWithStart(
+    <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> signalWithStart(
             Class<? extends WorkflowCode<I, O>> type,
             String key,
             I input,
             String signal,
             Object value,
             @Nullable String idempotencyKey,
-            StartOptions options) {
-        throw new UnsupportedOperationException("signalWithStart");
-    }
+            StartOptions options);
 
     /**
      * {@return a page of the open and the retained executions, the latest start first} Its cost depends on the size of
@@ -186,14 +180,10 @@ public interface Workflows {
      * @param search the filters and the cursor
      * @throws IllegalArgumentException if the cursor is not that of a search
      */
-    default WorkflowPage search(WorkflowSearch search) {
-        throw new UnsupportedOperationException("search");
-    }
+    WorkflowPage search(WorkflowSearch search);
 
     /** {@return the numbers of the open and the retained executions, by type and state} */
-    default List<WorkflowSearch.Count> counts() {
-        throw new UnsupportedOperationException("counts");
-    }
+    List<WorkflowSearch.Count> counts();
 
     /**
      * Applies an action to one page of a search. It skips the executions whose state the action does not apply to.
@@ -203,9 +193,7 @@ public interface Workflows {
      * @param dryRun whether to count the executions and change nothing
      * @return what was done, and the cursor of the next page
      */
-    default WorkflowSearch.Progress applyToPage(WorkflowSearch.Action action, WorkflowSearch page, boolean dryRun) {
-        throw new UnsupportedOperationException("applyToPage");
-    }
+    WorkflowSearch.Progress applyToPage(WorkflowSearch.Action action, WorkflowSearch page, boolean dryRun);
 
     /**
      * Applies an action to all executions that a search finds, each once. It is not atomic: if the call fails, continue
@@ -237,7 +225,5 @@ public interface Workflows {
      * @return where the code differs from the history, or empty if it matches
      * @throws IllegalArgumentException if the text is no exported history
      */
-    default Optional<WorkflowMismatch> verify(String history) {
-        throw new UnsupportedOperationException("verify");
-    }
+    Optional<WorkflowMismatch> verify(String history);
 }

@@ -66,16 +66,6 @@ public final class SimNodeFactory implements NodeFactory {
             Map<String, CommandHandler> groups,
             Map<String, Supplier<CommandHandler>> kinds,
             long schema,
-            Storage storage) {
-        return start(config, groups, kinds, schema, storage, PeerExtensions.NONE);
-    }
-
-    @Override
-    public RunningNode start(
-            MusterConfig config,
-            Map<String, CommandHandler> groups,
-            Map<String, Supplier<CommandHandler>> kinds,
-            long schema,
             Storage storage,
             PeerExtensions peers) {
         Starter machine = MACHINE.get();

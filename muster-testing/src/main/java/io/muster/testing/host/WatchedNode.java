@@ -114,6 +114,11 @@ final class WatchedNode implements RunningNode {
     }
 
     @Override
+    public Map<String, List<String>> claims(String nodeId) {
+        return node.claims(nodeId);
+    }
+
+    @Override
     public void prepareToClose() {
         node.prepareToClose();
     }

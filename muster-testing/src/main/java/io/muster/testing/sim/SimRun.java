@@ -19,6 +19,7 @@ import io.muster.raft.ReplicaConfig;
 import io.muster.raft.ReplicationLimits;
 import io.muster.raft.Status;
 import io.muster.spi.CommandHandler;
+import io.muster.spi.PeerExtensions;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import io.muster.transport.Transport;
@@ -85,7 +86,8 @@ final class SimRun implements NodeEnvironment, StepObserver {
 
     /** Starts a real Muster node in this simulated process, with the given configuration and state machines. */
     void boot(MusterConfig config, Map<String, CommandHandler> handlers, long schema) {
-        running = new RuntimeFactory(this).start(config, handlers, node.world().kinds(), schema, Storage.STANDARD);
+        running = new RuntimeFactory(this)
+                .start(config, handlers, node.world().kinds(), schema, Storage.STANDARD, PeerExtensions.NONE);
     }
 
     /** Adds the node's count of deduplicated commands to the counters of the simulation. */
