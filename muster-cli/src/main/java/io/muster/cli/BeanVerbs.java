@@ -1,18 +1,16 @@
 package io.muster.cli;
 
 import io.muster.json.Json;
-import io.muster.platform.FileRetries;
+import io.muster.service.internal.operations.Operation;
 import io.muster.service.management.BeanOperations;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
@@ -103,27 +101,17 @@ final class BeanVerbs implements Runnable {
                 + (page.next() == 0 ? "" : "; continue with --offset " + page.next()));
     }
 
-    @Command(name = "export", description = "Downloads a bean as JSON, from one consistent moment.")
+    @Command(name = "export", description = "Downloads a bean as JSON Lines, from one consistent moment.")
     void export(
             @Parameters(paramLabel = "BEAN") String bean,
-            @Parameters(paramLabel = "FILE") Path file,
-            @Option(names = "--force", description = "Replaces an existing file.") boolean force)
+            @Parameters(
+                            paramLabel = "FILE",
+                            arity = "0..1",
+                            defaultValue = "-",
+                            description = "Standard output by default.")
+                    Path file,
+            @Mixin ExportFile export)
             throws IOException {
-        if (Files.isDirectory(file) || (Files.exists(file) && !force)) {
-            throw new IllegalArgumentException(file + " exists: name a new file, or pass --force to replace a file");
-        }
-        BeanOperations beans = operations();
-        Path partial = Files.createTempFile(file.toAbsolutePath().resolveSibling("."), "muster-", ".json.tmp");
-        try {
-            cli.output.note("exporting " + bean);
-            try (OutputStream out = Files.newOutputStream(partial)) {
-                beans.export(bean, out, cli.output.share("exporting " + bean));
-            }
-            FileRetries.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            FileRetries.delete(partial);
-        }
-        long bytes = Files.size(file);
-        cli.output.result(Map.of("file", file.toString(), "bytes", bytes), "wrote " + file + ": " + bytes + " bytes");
+        export.save(cli, Operation.EXPORT.with(export.unmasked, local, bean, group), file);
     }
 }

@@ -68,7 +68,7 @@ final class CallVerb implements Callable<Integer> {
         WriteRoutes.Written written = from == null
                 ? writes.send(
                         cli, call, Json.write(JsonFile.parse("ARGUMENTS", Objects.requireNonNullElse(arguments, "[]"))))
-                : writes.sendAll(cli, call, from, this::wanted, false);
+                : writes.sendAll(cli, call, from, this::wanted);
         written.failures().forEach(failure -> cli.output.note("muster: " + failure));
         cli.output.result(
                 written,

@@ -110,8 +110,8 @@ final class CollectionVerbs implements Runnable {
         export.save(cli, Operation.EXPORT.named("collection", name, "unmasked", export.unmasked, "local", local), file);
     }
 
-    @Command(name = "put", description = "Puts an entry into a map or set, or the missing entries of an export.")
-    void put(
+    @Command(name = "put", description = "Puts an entry into a map or set, or imports the lines of one collection.")
+    int put(
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "KEY", arity = "0..1", description = KEY) @Nullable String key,
             @Parameters(paramLabel = "VALUE", arity = "0..1", description = "JSON; none for a set.") @Nullable
@@ -127,12 +127,15 @@ final class CollectionVerbs implements Runnable {
             throws IOException, InterruptedException {
         if ((key == null) == (from == null)) {
             throw new IllegalArgumentException("give either KEY and VALUE, or --from FILE");
+        } else if (from != null) {
+            return ImportVerb.importInto(cli, name, from, !presence.keeps(true), writes);
         }
-        Operation.Call call = Operation.COLLECTIONS_PUT.with(name, presence.keeps(key == null));
-        WriteRoutes.Written written = from != null
-                ? writes.sendAll(cli, call, from, line -> name.equals(line.get("collection")), presence.overwrite)
-                : writes.send(cli, call, entry(Objects.requireNonNull(key), value));
+        WriteRoutes.Written written = writes.send(
+                cli,
+                Operation.COLLECTIONS_PUT.with(name, presence.keeps(false)),
+                entry(Objects.requireNonNull(key), value));
         cli.output.result(written, written.done() + " put, " + written.skipped() + " skipped as present or expired");
+        return 0;
     }
 
     @Command(name = "remove", description = "Removes a key from a map or set.")

@@ -19,10 +19,10 @@ import picocli.CommandLine.Parameters;
 final class ImportVerb implements Callable<Integer> {
     private final CommonOptions cli;
 
-    // Each run has new keys, because it decides anew what is missing.
-    private final WriteSender writes = new WriteSender();
+    // By default each run has new keys, because it decides anew what is missing.
+    private WriteSender writes = new WriteSender();
 
-    @Parameters(paramLabel = "FILE", description = "From export, rewind or beans export; - for standard input.")
+    @Parameters(paramLabel = "FILE", description = "From export or rewind; - for standard input.")
     Path file = Path.of("-");
 
     @Option(names = "--overwrite", description = "Also replaces the entries and fields that differ.")
@@ -35,24 +35,32 @@ final class ImportVerb implements Callable<Integer> {
         this.cli = cli;
     }
 
-    @Override
-    public Integer call() throws IOException, InterruptedException {
-        try (InputLines lines = InputLines.read(cli, file, entry -> true, true)) {
-            ImportReport planned = plan(lines);
-            ImportReport report = planned;
-            if (planned.hasDifferingLists() || (!dryRun && planned.written() > 0)) {
-                report = repeat(lines, planned);
-            }
-            report.print(cli.output, dryRun);
-            return report.hasDifferingFields() ? MusterCli.FAILED : 0;
+    /** Imports the lines of one collection, and those that name no destination. Returns the exit code. */
+    static int importInto(CommonOptions cli, String collection, Path file, boolean overwrite, WriteSender writes)
+            throws IOException, InterruptedException {
+        ImportVerb verb = new ImportVerb(cli);
+        verb.overwrite = overwrite;
+        verb.writes = writes;
+        try (InputLines lines = InputLines.ofCollection(cli, file, collection)) {
+            return verb.run(lines);
         }
     }
 
-    /** Applies the checks of {@code import --overwrite} to the lists of a file, and writes nothing. */
-    static void checkOverwrite(CommonOptions cli, InputLines lines) throws IOException, InterruptedException {
-        ImportVerb verb = new ImportVerb(cli);
-        verb.overwrite = true;
-        var unused = verb.plan(lines);
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        try (InputLines lines = InputLines.ofImport(cli, file)) {
+            return run(lines);
+        }
+    }
+
+    private int run(InputLines lines) throws IOException, InterruptedException {
+        ImportReport planned = plan(lines);
+        ImportReport report = planned;
+        if (planned.hasDifferingLists() || (!dryRun && planned.written() > 0)) {
+            report = repeat(lines, planned);
+        }
+        report.print(cli.output, dryRun);
+        return report.hasDifferingFields() ? MusterCli.FAILED : 0;
     }
 
     private ImportReport plan(InputLines lines) throws IOException, InterruptedException {

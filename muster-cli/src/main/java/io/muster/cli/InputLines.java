@@ -36,6 +36,7 @@ final class InputLines implements Closeable {
     private final Path batches;
     private final boolean merges;
     private final Predicate<Map<?, ?>> wanted;
+    private final @Nullable String collection;
     private final Map<Object, Object> types = new HashMap<>();
     private final Map<String, Position> positions = new HashMap<>();
     private final Set<String> sources = new HashSet<>();
@@ -57,35 +58,54 @@ final class InputLines implements Closeable {
         void send(int number, String body) throws InterruptedException;
     }
 
-    private InputLines(Predicate<Map<?, ?>> wanted, boolean merges) throws IOException {
+    /**
+     * Creates an empty sequence of bodies.
+     *
+     * @param wanted selects among the entries that name their bean, collection or entity type
+     * @param merges whether the entries are merged into data; otherwise they are the arguments of a write
+     * @param collection the collection of the entries that name no destination, or null
+     */
+    private InputLines(Predicate<Map<?, ?>> wanted, boolean merges, @Nullable String collection) throws IOException {
         this.batches = Files.createTempFile("muster-", ".jsonl.tmp");
         this.batches.toFile().deleteOnExit();
         this.wanted = wanted;
         this.merges = merges;
+        this.collection = collection;
     }
 
-    /**
-     * Reads a file, or standard input for {@code -}.
-     *
-     * @param wanted selects among the entries that name their bean, collection or entity type
-     * @param merges whether the entries are merged into data; otherwise they are the arguments of a write
-     */
-    static InputLines read(CommonOptions cli, Path file, Predicate<Map<?, ?>> wanted, boolean merges)
-            throws IOException {
-        InputLines lines = new InputLines(wanted, merges);
+    /** Reads all entries for an import. */
+    static InputLines ofImport(CommonOptions cli, Path file) throws IOException {
+        return read(cli, file, new InputLines(entry -> true, true, null));
+    }
+
+    /** Reads the entries of one collection for an import. */
+    static InputLines ofCollection(CommonOptions cli, Path file, String name) throws IOException {
+        return read(cli, file, new InputLines(entry -> name.equals(entry.get("collection")), true, name));
+    }
+
+    /** Reads the wanted entries as the arguments of a write. */
+    static InputLines ofArguments(CommonOptions cli, Path file, Predicate<Map<?, ?>> wanted) throws IOException {
+        return read(cli, file, new InputLines(wanted, false, null));
+    }
+
+    /** Reads a file, or standard input for {@code -}. */
+    private static InputLines read(CommonOptions cli, Path file, InputLines lines) throws IOException {
         try (JsonFile in = new JsonFile(file);
                 Writer out = Files.newBufferedWriter(lines.batches)) {
             new EntryReader(in, (bean, field) -> typeOf(cli, bean, field), (line, entry) -> lines.add(line, entry, out))
-                    .read(!merges);
+                    .read(!lines.merges);
             lines.endBatch(out);
             if (lines.unfinished) {
                 throw new IllegalArgumentException(
                         file + " is an export without its last line: repeat the export, or remove its first line too");
+            } else if (lines.count == 0 && (!lines.merges || lines.collection != null)) {
+                throw new IllegalArgumentException(file + " has no line for this bean or collection: check the name");
             }
             return lines;
         } catch (CharacterCodingException e) {
             lines.close();
-            throw new IllegalArgumentException(file + " has an unknown encoding: save it as UTF-8 or UTF-16", e);
+            throw new IllegalArgumentException(
+                    file + " has an unknown encoding: save it as UTF-8, or as UTF-16 with a byte order mark", e);
         } catch (IOException | RuntimeException e) {
             lines.close();
             throw e;
@@ -161,20 +181,23 @@ final class InputLines implements Closeable {
     /** Adds the type of a collection. Closes the gaps that deleted lines have left in a list. */
     private Map<?, ?> completed(long line, Map<?, ?> given) {
         Map<Object, @Nullable Object> entry = new LinkedHashMap<>(given);
-        if (types.containsKey(given.get("collection"))) {
-            entry.putIfAbsent("type", types.get(given.get("collection")));
+        if (collection != null) {
+            entry.put("collection", collection);
+        }
+        if (types.containsKey(entry.get("collection"))) {
+            entry.putIfAbsent("type", types.get(entry.get("collection")));
         }
         if (given.containsKey("positional") && given.get("key") instanceof Long key) {
-            Position last = positions.getOrDefault(sourceOf(given), new Position(-1, -1));
+            Position last = positions.getOrDefault(sourceOf(entry), new Position(-1, -1));
             if (key <= last.given && key != 0) {
-                throw new IllegalArgumentException("line " + line + ": the elements of " + sourceOf(given)
+                throw new IllegalArgumentException("line " + line + ": the elements of " + sourceOf(entry)
                         + " are out of order. Keep the order of the export");
             }
             Position next = new Position(key, key == 0 ? 0 : last.index + 1);
-            positions.put(sourceOf(given), next);
+            positions.put(sourceOf(entry), next);
             if (!given.containsKey("occurrence")) {
                 entry.put("key", next.index);
-                incompleteList = selection || next.index != key ? sourceOf(given) : incompleteList;
+                incompleteList = selection || next.index != key ? sourceOf(entry) : incompleteList;
             }
         }
         return entry;
@@ -193,11 +216,6 @@ final class InputLines implements Closeable {
     /** Returns the number of requests. */
     int count() {
         return count;
-    }
-
-    /** Returns whether the entries include elements of a list that is merged. */
-    boolean hasElements() {
-        return !positions.isEmpty();
     }
 
     /** Refuses to overwrite with a part of a list, which would remove the other elements. */

@@ -32,18 +32,11 @@ final class WriteSender {
         return repeat(cli, call, Written.class, "idempotencyKey", key, "input", new OperationSender.Value(input));
     }
 
-    /** Has the wanted entries of a file checked, and then written. {@code overwrites} tells what the call does. */
-    Written sendAll(CommonOptions cli, Operation.Call call, Path file, Predicate<Map<?, ?>> wanted, boolean overwrites)
+    /** Has the wanted entries of a file checked, and then passed to a write. */
+    Written sendAll(CommonOptions cli, Operation.Call call, Path file, Predicate<Map<?, ?>> wanted)
             throws IOException, InterruptedException {
-        try (InputLines lines = InputLines.read(cli, file, wanted, !is(call, Operation.BEANS_CALL))) {
-            if (overwrites && lines.hasElements() && lines.lacksEntries()) {
-                ImportVerb.checkOverwrite(cli, lines);
-            } else if (overwrites) {
-                lines.requireWholeLists();
-            }
-            if (lines.count() == 0) {
-                throw new IllegalArgumentException(file + " has no line for this bean or collection: check the name");
-            } else if (lines.count() > 1 || lines.hasElements()) {
+        try (InputLines lines = InputLines.ofArguments(cli, file, wanted)) {
+            if (lines.count() > 1) {
                 lines.forEach(
                         cli.output.share("checking"),
                         (number, body) -> sendPart(cli, call, Written.class, number, body, true));
@@ -60,10 +53,6 @@ final class WriteSender {
             }
             return sum(parts);
         }
-    }
-
-    private static boolean is(Operation.Call call, Operation operation) {
-        return call.operation().equals(operation.declaration());
     }
 
     private static Written sum(List<Written> parts) {
@@ -107,7 +96,9 @@ final class WriteSender {
                             e.status(),
                             Outcome.UNKNOWN,
                             e.getMessage() + ". It is safe to repeat the command"
-                                    + (is(call, Operation.IMPORT) ? "" : " with --idempotency-key " + key));
+                                    + (call.operation().equals(Operation.IMPORT.declaration())
+                                            ? ""
+                                            : " with --idempotency-key " + key));
                 }
             }
             Thread.sleep(PAUSE);

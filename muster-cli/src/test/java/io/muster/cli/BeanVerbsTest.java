@@ -2,10 +2,14 @@ package io.muster.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.muster.json.Json;
+import io.muster.service.management.ManagementClient;
+import io.muster.service.management.ManagementException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -69,15 +73,33 @@ class BeanVerbsTest {
     }
 
     private void export(TestCluster cluster) throws IOException {
-        String file = directory.resolve("customers.json").toString();
+        String file = directory.resolve("customers.jsonl").toString();
         assertTrue(cluster.muster(0, "beans", "export", "Customers", file).err().contains("100%"));
         String json = Files.readString(Path.of(file));
-        Map<?, ?> fields = (Map<?, ?>) ((Map<?, ?>) Json.parse(json)).get("fields");
-        assertEquals(2500, ((Map<?, ?>) fields.get("customers")).size());
-        assertEquals(List.of("pro"), fields.get("plans"));
+        assertEquals(
+                2500,
+                json.lines()
+                        .filter(line -> line.contains("\"field\":\"customers\""))
+                        .count());
+        assertTrue(json.contains("\"field\":\"plans\",\"positional\":true,\"key\":0,\"value\":\"pro\""));
+        assertEquals(entries(cluster.muster("export", "--bean", "Customers")), entries(json));
+        assertEquals(entries(json), entries(download(cluster.url("n1"))));
         assertFalse(json.contains("secret"));
         cluster.muster(MusterCli.USAGE, "beans", "export", "Customers", file);
         cluster.muster("beans", "export", "Customers", file, "--force");
+    }
+
+    private static String download(String node) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (ManagementClient client = new ManagementClient(List.of(node), TestNode.ADMIN)) {
+            client.beanOperations().export("Customers", out, share -> {});
+        }
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    /** The first line has the time of the export. */
+    private static List<String> entries(String export) {
+        return export.lines().skip(1).toList();
     }
 
     private void refuse(TestCluster cluster) {
@@ -111,7 +133,8 @@ class BeanVerbsTest {
             try (exchange) {
                 exchange.sendResponseHeaders(200, 0);
                 exchange.getResponseBody()
-                        .write("{\"bean\":\"A\",\"lines\":9,\"fields\":{\n\"a\":[".getBytes(StandardCharsets.UTF_8));
+                        .write("{\"export\":{\"entries\":1}}\n\n{\"error\":\"lost\"}\n"
+                                .getBytes(StandardCharsets.UTF_8));
             }
         });
         server.start();
@@ -124,7 +147,11 @@ class BeanVerbsTest {
                     "export",
                     "A",
                     directory.resolve("a.json").toString());
-            assertTrue(result.code() != 0 && result.err().contains("1 of 9 lines"), result::toString);
+            assertTrue(result.code() != 0 && result.err().contains("incomplete: {\"error\""), result::toString);
+            String node = "http://127.0.0.1:" + server.getAddress().getPort();
+            String message = assertThrows(ManagementException.class, () -> download(node))
+                    .getMessage();
+            assertTrue(message.contains("is incomplete"), message);
         } finally {
             server.stop(0);
         }

@@ -95,7 +95,8 @@ class DataVerbsTest {
             }
             cluster.muster("collections", "put", "accounts", "a7", "{\"plan\":\"new\",\"quota\":1,\"card\":\"c\"}");
             Files.writeString(file, text.replace("\n", "\r\n\r\n"), StandardCharsets.UTF_16);
-            assertTrue(cluster.muster(putBack).startsWith("11999 put, 1 skipped"));
+            String report = cluster.muster(putBack);
+            assertTrue(report.matches("(?s).*collection accounts +11999 +0 +0 +1 +0.*"), report);
             cluster.muster("collections", "remove", "accounts", "a8");
             expected.put("a7", new Customers.Customer("new", 1, "c"));
             expected.remove("a8");

@@ -165,6 +165,24 @@ class ImportVerbTest {
     }
 
     @Test
+    void putFromImportsTheLinesOfOneCollectionAndThoseWithoutAName() throws IOException {
+        Map<String, String> map = collections.map("map", String.class, String.class);
+        Map<String, String> other = collections.map("other", String.class, String.class);
+        map.put("a", "newer");
+        String file = file("""
+                {"collection":"map","key":"a","value":"1"}
+                {"collection":"other","key":"b","value":"2"}
+                {"key":"c","value":"3"}""");
+        String said =
+                cluster.muster(0, "collections", "put", "map", "--from", file).err();
+        assertTrue(said.contains("differs from the file, and is kept: collection map \"a\""), said);
+        assertEquals(Map.of("a", "newer", "c", "3"), Map.copyOf(map));
+        cluster.muster("collections", "put", "map", "--overwrite", "--from", file);
+        assertEquals(Map.of("a", "1", "c", "3"), Map.copyOf(map));
+        assertTrue(other.isEmpty());
+    }
+
+    @Test
     void filesAreReadAsPeopleSaveThem() throws IOException {
         Map<String, String> map = collections.map("map", String.class, String.class);
         String first = "{\"collection\":\"map\",\"key\":\"a\",\"value\":\"Zo\u00eb \\\"}\"}";
@@ -172,11 +190,22 @@ class ImportVerbTest {
         Path file = directory.resolve("saved.json");
         for (String text :
                 List.of(first + "\r\n" + second, "[\n" + first + ",\n" + second + "\n]", "[" + first + "]")) {
-            for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16, StandardCharsets.UTF_16LE)) {
-                Files.writeString(file, text, charset);
+            for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16BE, StandardCharsets.UTF_16LE)) {
+                Files.writeString(file, "\uFEFF" + text, charset);
                 cluster.muster("collections", "put", "map", "--from", file.toString());
                 assertEquals("Zo\u00eb \"}", map.remove("a"));
             }
+        }
+    }
+
+    @Test
+    void utf16WithoutAMarkIsRefusedWithItsRemedy() throws IOException {
+        Path file = directory.resolve("saved.json");
+        for (var charset : List.of(StandardCharsets.UTF_16BE, StandardCharsets.UTF_16LE)) {
+            Files.writeString(file, "{\"collection\":\"map\",\"key\":\"a\",\"value\":\"1\"}", charset);
+            String said =
+                    cluster.muster(MusterCli.USAGE, "import", file.toString()).err();
+            assertTrue(said.contains("save it as UTF-8, or as UTF-16 with a byte order mark"), said);
         }
     }
 

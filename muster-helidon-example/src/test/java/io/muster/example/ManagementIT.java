@@ -58,9 +58,9 @@ class ManagementIT {
 
     /** Transfers keep the sum of the balances, so an export from one moment has it too. */
     private void checkExport(String url) throws IOException, InterruptedException {
-        Path file = directory.resolve("bank.json");
+        Path file = directory.resolve("bank.jsonl");
         muster("beans", "export", "Bank", file.toString(), "--url", url);
-        long sum = Pattern.compile("\"a\\d\":(\\d+)")
+        long sum = Pattern.compile("\"key\":\"a\\d\",\"value\":(\\d+)")
                 .matcher(Files.readString(file))
                 .results()
                 .mapToLong(balance -> Long.parseLong(balance.group(1)))

@@ -103,8 +103,9 @@ final class ReleasedClub implements AutoCloseable {
                 .search(WorkflowSearch.ALL.withType("job:mail"))
                 .executions());
         fees().put("ann", 10);
-        call("POST", "collections/put?name=fees&ifAbsent=true&idempotencyKey=back", """
-                {"lines":{"1":{"key":"ann","value":99},"2":{"key":"bob","value":20}}}""");
+        call("POST", "import?idempotencyKey=back", """
+                {"lines":{"1":{"collection":"fees","key":"ann","value":99},
+                "2":{"collection":"fees","key":"bob","value":20}}}""");
     }
 
     private void makeHistory(Properties facts) throws IOException {

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The entries of a bean at one moment, with the keys of a {@link FieldView}. Like {@link JsonExport}, it holds only
+ * The entries of a bean at one moment, with the keys of a {@link FieldView}. It holds only
  * references to immutable elements, and writes everything else at once.
  */
 public final class BeanLines implements JsonLines.Part {

@@ -38,9 +38,4 @@ final class Cycles {
             enclosing.remove(value);
         }
     }
-
-    /** Lets the objects that were shown so far appear again. */
-    void forget() {
-        shown = null;
-    }
 }

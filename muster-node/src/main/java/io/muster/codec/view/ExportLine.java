@@ -39,11 +39,6 @@ public final class ExportLine {
         return checked(tree, Inexactness.UNTYPED);
     }
 
-    /** Reads a line that corrects a map or set, which has always accepted the export of a node without the class. */
-    public static ExportLine forCorrection(@Nullable Object tree) {
-        return checked(tree, Inexactness.SHARED);
-    }
-
     /** Reads a line for a write of the application, which decides what is shared and sorted. */
     public static ExportLine forWrite(@Nullable Object tree) {
         return checked(tree, Inexactness.VALUE);

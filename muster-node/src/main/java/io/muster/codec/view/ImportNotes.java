@@ -41,14 +41,6 @@ final class ImportNotes {
         return inexactness;
     }
 
-    /** Forgets all notes, and returns whether there were any. */
-    boolean clear() {
-        boolean any = inexactness != null || !types.isEmpty();
-        inexactness = null;
-        types.clear();
-        return any;
-    }
-
     /** Descends to a member or an index. */
     void enter(Object step) {
         path.addLast(step);
@@ -76,12 +68,12 @@ final class ImportNotes {
         }
     }
 
-    /** Examines a value. The constructor of a bean creates the container of a {@code field}. */
-    void onValue(Shape<?> shape, Object value, boolean field) {
+    /** Examines a value. */
+    void onValue(Shape<?> shape, Object value) {
         add(shared.contains(value) ? Inexactness.SHARED : null);
         if (Subclasses.isSubclass(shape, value) || (value instanceof Date && value.getClass() != Date.class)) {
             add(Inexactness.VALUE);
-        } else if (!field && (shape instanceof MapShape || shape instanceof CollectionShape)) {
+        } else if (shape instanceof MapShape || shape instanceof CollectionShape) {
             String order = ValueTypes.orderOf(value);
             addType(order == null || order.equals(ValueTypes.orderOf(shape.missing())) ? null : order);
         }

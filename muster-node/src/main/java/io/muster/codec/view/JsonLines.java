@@ -32,6 +32,10 @@ public final class JsonLines {
     private long lines;
     private long omitted;
     private boolean partial;
+    private String source = "";
+
+    /** The source whose repeated objects have exceeded the limit of one line. Its other lines get no such allowance. */
+    private @Nullable String repetitive;
 
     /** Entries that have been captured, and that any thread can write once. */
     public interface Part {
@@ -73,6 +77,7 @@ public final class JsonLines {
 
     /** Begins a line with the result of {@link #source}. */
     public JsonLines begin(String source) throws IOException {
+        this.source = source;
         partial = false;
         inexactness = ofField;
         types.clear();
@@ -99,7 +104,11 @@ public final class JsonLines {
     JsonLines value(String name, Shape<?> shape, @Nullable Object value) throws IOException {
         Copy text = new Copy(name(name));
         JsonWriter writer = new JsonWriter(text, 1, unmasked, shared);
+        if (source.equals(repetitive)) {
+            writer.omitRepeats();
+        }
         writer.value(shape, value);
+        repetitive = writer.omitsRepeats() ? source : repetitive;
         partial |= writer.isPartial();
         writer.notes().types().forEach((pointer, type) -> types.put("/" + name + pointer, type));
         inexactness = Inexactness.graver(inexactness, writer.notes().inexactness());

@@ -26,10 +26,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams live values as JSON, uncut and by default with sensitive members masked. The elements of an outermost map or
- * collection have a line each. Used by one thread.
+ * Streams live values as JSON, uncut and by default with sensitive members masked. Used by one thread.
  */
-class JsonWriter extends ValueWalk<Writer, IOException> {
+final class JsonWriter extends ValueWalk<Writer, IOException> {
     // Shared objects are written for each reference until the repeated values exceed this number, plus a multiple of
     // the other values. Only objects with LARGE values or more count.
     private static final int REPEATS_MIN = 1 << 20;
@@ -47,12 +46,9 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     private final boolean unmasked;
     private final ImportNotes notes;
     private boolean partial;
+    private boolean omitsRepeats;
 
-    /** Creates a writer that begins at a depth, which is 0 for the value of a field. */
-    JsonWriter(Writer out, int depth) {
-        this(out, depth, false, SharedObjects.NONE);
-    }
-
+    /** Creates a writer that begins at a depth, which is 1 for the value of a line. */
     JsonWriter(Writer out, int depth, boolean unmasked, SharedObjects shared) {
         this.notes = new ImportNotes(shared);
         this.unmasked = unmasked;
@@ -60,23 +56,29 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
         this.depth = depth;
     }
 
+    /** Writes each large object only once from now on. */
+    void omitRepeats() {
+        omitsRepeats = true;
+    }
+
+    /** Returns whether large objects are written only once, because they were repeated too often. */
+    boolean omitsRepeats() {
+        return omitsRepeats;
+    }
+
     /** Returns whether a placeholder stands for a part of what was written. */
-    final boolean isPartial() {
+    boolean isPartial() {
         return partial;
     }
 
     /** Returns what an import would need or lack to restore the written values. */
-    final ImportNotes notes() {
+    ImportNotes notes() {
         return notes;
     }
 
-    final Writer placeholder(String text) throws IOException {
+    private Writer placeholder(String text) throws IOException {
         partial = true;
         return tree(text);
-    }
-
-    final int depth() {
-        return depth;
     }
 
     @Override
@@ -89,14 +91,15 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
             return placeholder(Excerpt.OMITTED);
         }
         boolean again = !(shape instanceof Scalar) && !large.isEmpty() && large.contains(value);
-        if (again && (repeatsLeft < 0 || depth > Packer.DEPTH_MAX)) {
+        omitsRepeats |= again && repeatsLeft < 0;
+        if (again && (omitsRepeats || depth > Packer.DEPTH_MAX)) {
             values += LARGE;
             return placeholder(Cycles.REPEATED);
         }
         long before = values++;
         repeating += again ? 1 : 0;
         repeatsLeft += repeating > 0 ? -1 : REPEATS_RATIO;
-        notes.onValue(shape, value, depth == 0);
+        notes.onValue(shape, value);
         visit(shape, value);
         repeating -= again ? 1 : 0;
         if (values - before >= LARGE) {
@@ -139,7 +142,7 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
         return tree(tree);
     }
 
-    final Writer tree(@Nullable Object tree) throws IOException {
+    private Writer tree(@Nullable Object tree) throws IOException {
         return out.append(JsonText.write(tree));
     }
 
@@ -185,7 +188,7 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
         return out.append('}');
     }
 
-    final void name(String name) throws IOException {
+    private void name(String name) throws IOException {
         tree(name);
         out.write(':');
     }
@@ -195,23 +198,20 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
         out.write('[');
         int index = 0;
         for (Object element : values) {
-            separate(index == 0);
+            out.write(index == 0 ? "" : ",");
             nested(index++, inner, element);
         }
         return out.append(']');
     }
 
+    /** Writes a map as a JSON object if its keys are plain, and otherwise as an array of pairs. */
     @Override
-    protected final Writer entries(Shape<?> key, Shape<?> inner, Map<?, ?> map) throws IOException {
-        return pairs(key, inner, map, hasNames(key, map));
-    }
-
-    /** Writes a map as a JSON object if {@code names} is true, and otherwise as an array of pairs. */
-    Writer pairs(Shape<?> key, Shape<?> inner, Map<?, ?> map, boolean names) throws IOException {
+    protected Writer entries(Shape<?> key, Shape<?> inner, Map<?, ?> map) throws IOException {
+        boolean names = hasNames(key, map);
         out.write(names ? '{' : '[');
         int index = 0;
         for (Map.Entry<?, ?> entry : map.entrySet()) {
-            separate(index++ == 0);
+            out.write(index++ == 0 ? "" : ",");
             if (names) {
                 String name = JsonScalars.show(entry.getKey()).toString();
                 name(name);
@@ -235,18 +235,5 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
         } catch (NullPointerException refusesNull) {
             return true;
         }
-    }
-
-    /** Writes the separator before an element or field: a comma unless it is the first, and a line break at depth 0. */
-    final void separate(boolean first) throws IOException {
-        out.write(first ? "" : ",");
-        if (depth == 0) {
-            cycles.forget();
-            newLine();
-        }
-    }
-
-    void newLine() throws IOException {
-        out.write('\n');
     }
 }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.muster.Sensitive;
 import io.muster.StoredAsJson;
 import io.muster.codec.Codecs;
+import io.muster.codec.ExportedText;
 import io.muster.codec.ResultForm;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.Packer;
@@ -19,7 +20,6 @@ import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.ShapeWalk;
 import io.muster.codec.view.ArgumentSearch;
 import io.muster.codec.view.Excerpt;
-import io.muster.codec.view.JsonExport;
 import io.muster.codec.view.JsonValues;
 import io.muster.codec.view.Secrets;
 import io.muster.codec.view.SensitiveValues;
@@ -299,11 +299,7 @@ class EveryKindTest {
     }
 
     private static String export(ObjectState state, Kinds kinds) throws IOException {
-        ByteArrayOutputStream spool = new ByteArrayOutputStream();
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        JsonExport.capture(new StateObject("Kinds", state, kinds), spool)
-                .write(new ByteArrayInputStream(spool.toByteArray()), out);
-        return out.toString(StandardCharsets.UTF_8);
+        return ExportedText.of(new StateObject("Kinds", state, kinds));
     }
 
     @ParameterizedTest

@@ -15,12 +15,17 @@ import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.shape.Graphs;
 import io.muster.codec.state.SameBuildTest.Holder;
-import io.muster.codec.view.JsonExport;
+import io.muster.codec.view.BeanLines;
+import io.muster.codec.view.JsonLines;
+import io.muster.codec.view.SharedObjects;
 import io.muster.codec.view.StateObject;
 import io.muster.testing.scale.ScaledTimeout;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -34,6 +39,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -118,15 +124,19 @@ class ManyPathsTest {
     }
 
     @Test
-    void anExportEnds() throws IOException {
+    void anExportEnds(@TempDir Path directory) throws IOException {
         Tasks bean = new Tasks();
         bean.value = ladder(200, Task::after);
-        ByteArrayOutputStream spool = new ByteArrayOutputStream();
-        assertEquals(
-                201,
-                JsonExport.capture(new StateObject("Tasks", fields(bean), bean), spool)
-                        .lineBreaks());
-        assertTrue(spool.size() < 32 << 20, spool.size() + " bytes");
+        StateObject tasks = new StateObject("Tasks", fields(bean), bean);
+        Path file = directory.resolve("export.jsonl");
+        try (Writer text = Files.newBufferedWriter(file)) {
+            JsonLines out = new JsonLines(text, false);
+            BeanLines.capture(tasks, "default", SharedObjects.of(List.of(tasks)), out)
+                    .writeTo(out);
+            assertEquals(200, out.lines());
+        }
+        // Each line repeats the tasks of those before it. With a full allowance for each, they would take gigabytes.
+        assertTrue(Files.size(file) < 96 << 20, Files.size(file) + " bytes");
     }
 
     static class Order {

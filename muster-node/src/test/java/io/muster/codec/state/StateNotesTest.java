@@ -10,12 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.Dropped;
 import io.muster.Sensitive;
 import io.muster.codec.Codecs;
+import io.muster.codec.ExportedText;
 import io.muster.codec.StateFindings;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
-import io.muster.codec.view.JsonExport;
 import io.muster.codec.view.StateObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -210,9 +210,7 @@ class StateNotesTest {
     void anExportShowsTheFieldsOfASubclass() throws IOException {
         Users users = new Users();
         users.byId.put("a", new Admin());
-        ByteArrayOutputStream json = new ByteArrayOutputStream();
-        JsonExport.capture(new StateObject("users", stateOf(users), users), json);
-        String text = json.toString(StandardCharsets.UTF_8);
+        String text = ExportedText.of(new StateObject("users", stateOf(users), users));
         assertTrue(text.contains("\"level\":7"), text);
         assertFalse(text.contains("secret"), text);
     }

@@ -9,16 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.LargeMap;
 import io.muster.Sensitive;
 import io.muster.codec.Codecs;
+import io.muster.codec.ExportedText;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.shape.ArrayShape;
 import io.muster.codec.shape.ValueCodecShape;
 import io.muster.codec.view.FieldView;
-import io.muster.codec.view.JsonExport;
 import io.muster.codec.view.StateObject;
 import io.muster.json.JsonText;
 import io.muster.spi.ValueCodec;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -83,26 +81,29 @@ class StateObjectTest {
     }
 
     private String export(Runnable afterCapture) throws IOException {
-        ByteArrayOutputStream spool = new ByteArrayOutputStream();
-        JsonExport export = JsonExport.capture(object, spool);
-        assertTrue(spool.size() < 10_000, "large immutable content is not written during the capture");
-        afterCapture.run();
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        export.write(new ByteArrayInputStream(spool.toByteArray()), out);
-        String json = out.toString(StandardCharsets.UTF_8);
-        assertEquals(export.lineBreaks() + 1, json.lines().count());
-        return json;
+        return ExportedText.of(object, spooled -> {
+            assertTrue(spooled < 10_000, "large immutable content is not written during the capture");
+            afterCapture.run();
+        });
+    }
+
+    /** Returns one member of each line of a field. */
+    private static List<?> members(String export, String field, String member) {
+        return export.lines()
+                .map(line -> (Map<?, ?>) JsonText.parse(line, HashMap::new))
+                .filter(line -> field.equals(line.get("field")))
+                .map(line -> line.get(member))
+                .toList();
     }
 
     @Test
     void anExportIsUncutMaskedAndOfOneMoment() throws IOException {
         Node node = new Node();
         bean.mutable.put(new Key("a", 1), node);
-        bean.nested.put("é\n", new ArrayList<>());
+        bean.nested.put("é\n", new ArrayList<>(List.of("line")));
         bean.recent.put(null, "x".repeat(2000));
         for (int i = 0; i < MANY; i++) {
             bean.large.put(i, new Card("secret"));
-            bean.nested.get("é\n").add("line " + i);
             bean.ids.add((long) i);
         }
         String before = export(() -> {});
@@ -116,15 +117,15 @@ class StateObjectTest {
         });
         assertEquals(before, during);
         assertFalse(during.contains("secret"));
-        Map<?, ?> fields = (Map<?, ?>) JsonText.parse(during, HashMap::new);
-        assertEquals(Map.of("@type", "Card", "number", "***"), ((Map<?, ?>) fields.get("large")).get("1"));
-        assertEquals(MANY, ((List<?>) ((Map<?, ?>) fields.get("nested")).get("é\n")).size());
-        assertEquals(MANY, ((List<?>) fields.get("ids")).size());
         assertEquals(
-                List.of(List.of(Map.of("tenant", "a", "id", 1), Map.of("count", 0, "links", List.of()))),
-                fields.get("mutable"));
-        assertTrue(during.contains("[null,\"" + "x".repeat(2000) + "\"]"));
-        assertEquals(List.of(4, 5), fields.get("slots"));
+                Collections.nCopies(MANY, Map.of("@type", "Card", "number", "***")), members(during, "large", "value"));
+        assertEquals(List.of("é\n"), members(during, "nested", "key"));
+        assertEquals(List.of(List.of("line")), members(during, "nested", "value"));
+        assertEquals(MANY, members(during, "ids", "value").size());
+        assertEquals(List.of(Map.of("tenant", "a", "id", 1)), members(during, "mutable", "key"));
+        assertEquals(List.of(Map.of("count", 0, "links", List.of())), members(during, "mutable", "value"));
+        assertTrue(during.contains("\"key\":null,\"value\":\"" + "x".repeat(2000) + "\""));
+        assertEquals(List.of(4, 5), members(during, "slots", "value"));
     }
 
     @Test
@@ -183,9 +184,10 @@ class StateObjectTest {
         assertEquals(Optional.of("7"), find("buckets", "1"));
         assertEquals(
                 List.of(new FieldView.Entry("1", "\"b\"")), field("optional").page(1, 9));
-        Map<?, ?> fields = (Map<?, ?>) JsonText.parse(export(() -> {}), HashMap::new);
-        assertEquals(Map.of("a", "AQ=="), fields.get("swapped"));
-        assertEquals(List.of(List.of("Ag==")), fields.get("boxes"));
+        String export = export(() -> {});
+        assertEquals(List.of("a"), members(export, "swapped", "key"));
+        assertEquals(List.of("AQ=="), members(export, "swapped", "value"));
+        assertEquals(List.of(List.of("Ag==")), members(export, "boxes", "value"));
     }
 
     /** Fields whose size their type does not show, or tells only by counting. */

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @see ManagementClient#beanOperations
  */
 public final class BeanOperations {
-    private static final Pattern LINES = Pattern.compile(",\"lines\":(\\d{1,18}),\"fields\":");
+    private static final Pattern HEAD = Pattern.compile("\"entries\":(\\d{1,18})}}\n");
+    private static final String END = "{\"end\":";
     private static final int CHUNK_BYTES = 64 << 10;
 
     private final Endpoints endpoints;
@@ -142,32 +143,37 @@ public final class BeanOperations {
     }
 
     /**
-     * Streams a bean as one JSON object, from one consistent moment.
+     * Streams a bean from one consistent moment, in the JSON Lines of {@code muster export}.
      *
      * @param bean the name of the bean
-     * @param out receives the JSON in UTF-8; it is not closed
+     * @param out receives the lines in UTF-8; it is not closed
      * @param progress receives the share that has arrived, from 0 to 1
      * @throws IOException if {@code out} fails
      * @throws ManagementException also if the download breaks off, in which case {@code out} has only a part
      */
     public void export(String bean, OutputStream out, DoubleConsumer progress) throws IOException {
-        try (InputStream in = endpoints.open(Operation.BEANS_EXPORT.with(bean, group, local))) {
+        try (InputStream in = endpoints.open(Operation.EXPORT.with(false, local, bean, group))) {
             byte[] chunk = new byte[CHUNK_BYTES];
             int count = read(in, chunk, bean);
-            Matcher head = LINES.matcher(new String(chunk, 0, count, StandardCharsets.UTF_8));
+            Matcher head = HEAD.matcher(new String(chunk, 0, count, StandardCharsets.UTF_8));
             if (!head.find()) {
                 throw incomplete(bean, "the response is no export");
             }
-            long total = Long.parseLong(head.group(1));
+            long total = Long.parseLong(head.group(1)) + 2;
             long lines = 0;
+            StringBuilder last = new StringBuilder();
             for (; count > 0; count = read(in, chunk, bean)) {
                 out.write(chunk, 0, count);
                 for (int i = 0; i < count; i++) {
+                    if (lines == total - 1 && last.length() < END.length()) {
+                        last.append((char) chunk[i]);
+                    }
                     lines += chunk[i] == '\n' ? 1 : 0;
                 }
-                progress.accept((double) lines / total);
+                progress.accept(Math.min(1, (double) lines / total));
             }
-            if (lines != total) {
+            // An export that fails ends with an error in place of its last line.
+            if (lines != total || !END.contentEquals(last)) {
                 throw incomplete(bean, lines + " of " + total + " lines have arrived");
             }
         }

@@ -165,22 +165,17 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
         return new CollectionHistory(this, types);
     }
 
-    /**
-     * Returns an administrator's access to the entries of a map or set.
-     *
-     * @param exported the type that an export gives the collection, or the empty string
-     */
-    public MapCorrection correct(String name, String exported) {
-        CollectionTypes.Shape shape = shapeOf(name, exported);
+    /** Returns an administrator's access to the entries of a map or set. */
+    public MapCorrection correct(String name) {
+        CollectionTypes.Shape shape = shapeOf(name, "");
         return new MapCorrection(access(name, shape), shape);
     }
 
-    /** Returns whether {@link #correct} takes a collection. */
-    public boolean isMapOrSet(String name, String exported) {
-        return MapCorrection.takes(shapeOf(name, exported).type());
-    }
-
-    /** Like {@link #correct}, for an import into any kind of collection. */
+    /**
+     * Returns the target of an import into any kind of collection.
+     *
+     * @param exported the type that an export gives the collection, or the empty string
+     */
     public CollectionImport importInto(String name, String exported) {
         CollectionTypes.Shape shape = shapeOf(name, exported);
         return new CollectionImport(access(name, shape), shape);

@@ -19,16 +19,12 @@ public final class MapCorrection {
     MapCorrection(DataAccess access, CollectionTypes.Shape shape) {
         this.access = access;
         this.shape = shape;
-        if (!takes(shape.type())) {
+        CollectionLines.Layout layout = CollectionLines.Layout.of(shape.type());
+        if (layout != CollectionLines.Layout.MAP && layout != CollectionLines.Layout.SET) {
             throw new IllegalArgumentException("'" + access.name() + "' is a " + shape.type()
                     + ": name a map or a set, or change it through the application or an import");
         }
         this.lines = new CollectionImport(access, shape);
-    }
-
-    static boolean takes(String type) {
-        CollectionLines.Layout layout = CollectionLines.Layout.of(type);
-        return layout == CollectionLines.Layout.MAP || layout == CollectionLines.Layout.SET;
     }
 
     /** Encodes an entry that has the form of a line of an export. */
@@ -50,20 +46,10 @@ public final class MapCorrection {
         return Excerpt.ofCommand(element.codec(), element.decode(key));
     }
 
-    /** Throws unless the collections have room for entries. */
-    public void admit(List<CollectionImport.Entry> entries, boolean overwrite) {
-        lines.admit(entries, overwrite);
-    }
-
-    /** Puts admitted entries with one command, and returns how many were written. */
-    public long put(List<CollectionImport.Entry> entries, boolean overwrite, WriteOptions options) {
-        DataCommand.PutBack back = lines.putBack(entries, overwrite);
-        if (overwrite && back.deadlines().stream().allMatch(deadline -> deadline == 0)) {
-            // Members of every version know this command.
-            access.write(new DataCommand.PutAll(access.name(), access.type(), back.keys(), back.values()), options);
-            return entries.size();
-        }
-        return count(back, options);
+    /** Puts an entry, and returns 1, or 0 if it has expired or a present one stays. */
+    public long put(CollectionImport.Entry entry, boolean overwrite, WriteOptions options) {
+        lines.admit(List.of(entry), overwrite);
+        return count(lines.putBack(List.of(entry), overwrite), options);
     }
 
     /** Removes a key, and returns 1, or 0 if it was absent. */

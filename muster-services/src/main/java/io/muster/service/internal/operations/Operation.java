@@ -102,10 +102,6 @@ public enum Operation {
                     "bean! field! key group local",
                     "Looks up one key of a bean's field; the page is empty if the key is absent.")
             .needs(ADMIN)),
-    BEANS_EXPORT(change(
-            "beans/export",
-            "bean! group local",
-            "Streams a bean as JSON from one moment, with sensitive values masked.")),
     BEANS_WRITES(
             read("beans/writes", "bean! group", "Lists the writes of a bean.").needs(ADMIN)),
     BEANS_CALL(change(
@@ -124,7 +120,7 @@ public enum Operation {
             .needs(ADMIN)),
     COLLECTIONS_PUT(change(
             "collections/put",
-            "name! ifAbsent idempotencyKey! input lines dryRun",
+            "name! ifAbsent idempotencyKey! input! dryRun",
             "Puts an object with key and value into a map or set; needs muster.management.allow-writes.")),
     COLLECTIONS_REMOVE(change(
             "collections/remove",

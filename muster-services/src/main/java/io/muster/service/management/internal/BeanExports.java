@@ -2,11 +2,8 @@ package io.muster.service.management.internal;
 
 import io.muster.Host;
 import io.muster.ServiceException;
-import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.view.JsonExport;
 import io.muster.codec.view.StateObject;
 import io.muster.codes.NodeCodes;
-import io.muster.json.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the exports of one node, one at a time. Thread-safe.
  *
- * <p>The first line of an export states its number of lines, from which a client tells its progress and whether it has
+ * <p>The first line of an export states its number of entries, from which a client tells its progress and whether it has
  * received everything.
  */
 final class BeanExports {
@@ -35,30 +32,6 @@ final class BeanExports {
     BeanExports(Host host, @Nullable Path directory) {
         this.directory = directory;
         this.host = host;
-    }
-
-    /** Captures a bean, which must not change meanwhile, and returns the response that streams it. */
-    ApiResponse capture(StateObject bean, String group, long index, long deadline) {
-        Download download = begin(deadline);
-        boolean captured = false;
-        try {
-            JsonExport fields = JsonExport.capture(bean, download.spool);
-            String head = "{\"bean\":" + Json.write(bean.name()) + ",\"group\":" + Json.write(group)
-                    + (fields.inexact().isEmpty() ? "" : ",\"inexact\":" + Json.write(fields.inexact()))
-                    + ",\"appliedIndex\":" + index + ",\"lines\":" + (fields.lineBreaks() + 2) + ",\"fields\":";
-            download.activeAt = host.nanoTime();
-            captured = true;
-            return ApiResponse.of(200, "application/json", out -> download.send(head, fields, out))
-                    .with("Content-Disposition", "attachment; filename=\"export.json\"");
-        } catch (IOException e) {
-            throw failed(bean, e + ". Allow more time, or make space in the data directory");
-        } catch (NotEncodableException e) {
-            throw failed(bean, String.valueOf(e.getMessage()));
-        } finally {
-            if (!captured) {
-                download.end();
-            }
-        }
     }
 
     /**
@@ -117,17 +90,6 @@ final class BeanExports {
         Download(ExportSpool spool, long activeAt) {
             this.spool = spool;
             this.activeAt = activeAt;
-        }
-
-        void send(String head, JsonExport fields, OutputStream out) throws IOException {
-            try {
-                out.write(head.getBytes(StandardCharsets.UTF_8));
-                fields.write(spool.read(), watched(out));
-            } finally {
-                end();
-            }
-            // Write the last line after end(), so that a client that has it can begin the next export at once.
-            out.write("\n}\n".getBytes(StandardCharsets.UTF_8));
         }
 
         void send(DataExport export, OutputStream out) throws IOException {

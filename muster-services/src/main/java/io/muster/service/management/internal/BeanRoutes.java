@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that show the data of beans: their fields, pages of entries, single keys and exports. */
+/** The routes that show the data of beans: their fields, pages of entries and single keys. */
 public final class BeanRoutes {
     /**
      * A page of the entries of a bean's field. Keys and values are nested JSON, not strings. {@code next} is the offset
@@ -41,8 +41,7 @@ public final class BeanRoutes {
         return List.of(
                 Route.list(Operation.BEANS, BeanInfo.class, this::beans),
                 Route.of(Operation.BEANS_ENTRIES, EntryPage.class, this::page),
-                Route.of(Operation.BEANS_ENTRY, EntryPage.class, this::find),
-                Route.of(Operation.BEANS_EXPORT, Map.class, this::export));
+                Route.of(Operation.BEANS_ENTRY, EntryPage.class, this::find));
     }
 
     private ReplicaAccess replicas() {
@@ -176,11 +175,5 @@ public final class BeanRoutes {
         return entries.stream()
                 .map(entry -> new FieldEntry(Json.parseExactly(entry.key()), Json.parseExactly(entry.value())))
                 .toList();
-    }
-
-    private ApiResponse export(Arguments in) {
-        long deadline = node.host().nanoTime() + in.timeout().toNanos();
-        String group = groupOfBean(in);
-        return readBean(in, group, (bean, index) -> exports.capture(bean, group, index, deadline));
     }
 }

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One request of an import. It converts all lines, and then merges those of each target in their order. */
@@ -54,17 +55,12 @@ final class ImportRequest {
         this.deadline = Waits.deadline(node.host(), in.timeout());
     }
 
-    /**
-     * Checks and converts the next line, or throws {@link IllegalArgumentException}.
-     *
-     * @param collection the collection of a line that names none, or the empty string
-     */
-    void add(ExportLine line, String collection) {
-        String name = collection.isEmpty() ? line.text("collection") : collection;
-        List<String> source = collection.isEmpty()
-                ? List.of(line.text("bean"), line.text("group"), line.text("field"), name, line.text("entity"))
-                : List.of(name);
-        add(shares.computeIfAbsent(source, unused -> new Share<>(target(line, name))), line);
+    /** Checks and converts the next line, or throws {@link IllegalArgumentException}. */
+    void add(ExportLine line) {
+        List<String> source = Stream.of("bean", "group", "field", "collection", "entity")
+                .map(line::text)
+                .toList();
+        add(shares.computeIfAbsent(source, unused -> new Share<>(target(line))), line);
     }
 
     private <E> void add(Share<E> share, ExportLine line) {
@@ -82,7 +78,8 @@ final class ImportRequest {
         share.positions.add(lines++);
     }
 
-    private ImportTarget<?> target(ExportLine line, String collection) {
+    private ImportTarget<?> target(ExportLine line) {
+        String collection = line.text("collection");
         if (!collection.isEmpty()) {
             return ofService(Service.COLLECTIONS, () -> ((DataModule) services.collections())
                     .importInto(collection, line.text("type")));

@@ -31,15 +31,12 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,27 +122,20 @@ public final class WriteRoutes {
 
     private Imported importLines(Arguments in) {
         guard(in);
-        ImportRequest.Result result = merge(in, "", in.flag("overwrite"));
-        Written sum = sum(in, result.outcomes());
-        in.details.putAll(Map.of("done", sum.done, "skipped", sum.skipped));
-        return new Imported(LineOutcome.letters(result.outcomes()), result.failure());
-    }
-
-    private ImportRequest.Result merge(Arguments in, String collection, boolean overwrite) {
         ImportRequest request = new ImportRequest(services, beans, in);
         Set<String> targets = new TreeSet<>();
         checked(in, (where, tree) -> {
             ExportLine line = ExportLine.of(tree);
-            request.add(line, collection);
+            request.add(line);
             return targets.add(line.text("bean") + line.text("collection") + line.text("entity"));
         });
         in.details.put("targets", Names.shown(targets.toString(), 400));
-        return request.merge(overwrite);
-    }
-
-    private static Written sum(Arguments in, List<LineOutcome> outcomes) {
-        long done = outcomes.stream().filter(LineOutcome::writes).count();
-        return Written.of(in.flag("dryRun") ? 0 : done, outcomes.size());
+        ImportRequest.Result result = request.merge(in.flag("overwrite"));
+        long done = in.flag("dryRun")
+                ? 0
+                : result.outcomes().stream().filter(LineOutcome::writes).count();
+        in.details.putAll(Map.of("done", done, "skipped", result.outcomes().size() - done));
+        return new Imported(LineOutcome.letters(result.outcomes()), result.failure());
     }
 
     private static WriteInfo info(JsonWrite write) {
@@ -192,7 +182,7 @@ public final class WriteRoutes {
         List<String> results = new ArrayList<>();
         List<Long> indexes = new ArrayList<>();
         in.details.put("indexes", indexes);
-        inEntries(in, calls, call -> call.command.length, (part, options) -> {
+        inEntries(in, calls, (part, options) -> {
             BulkResult<byte[]> outcomes = send(group, part, options);
             indexes.add(outcomes.index());
             for (int i = 0; i < part.size(); i++) {
@@ -259,44 +249,17 @@ public final class WriteRoutes {
     }
 
     private Written put(Arguments in) {
-        boolean overwrite = !in.flag("ifAbsent");
-        Map<?, ?> first = tree(in, "lines") instanceof Map<?, ?> lines
-                        && !lines.isEmpty()
-                        && lines.values().iterator().next() instanceof Map<?, ?> line
-                ? line
-                : Map.of();
-        String type = Objects.toString(first.get("type"), "");
-        if (!in.json("lines").isEmpty() && !collections().isMapOrSet(in.text("name"), type)) {
-            ImportRequest.Result result = merge(in, in.text("name"), overwrite);
-            Written sum = sum(in, result.outcomes());
-            if (result.failure() != null) {
-                throw new Rejection(
-                        409, sum.done + " lines of the request were written, and then: " + result.failure());
-            } else if (first.containsKey("positional") && result.outcomes().contains(LineOutcome.KEPT)) {
-                throw new Rejection(409, "'" + in.text("name") + "' has other elements: use 'muster import'");
-            }
-            return sum;
-        }
-        MapCorrection map = collections().correct(in.text("name"), type);
-        List<CollectionImport.Entry> entries = checked(in, (where, line) -> map.entry(ExportLine.forCorrection(line)));
-        AtomicLong done = new AtomicLong();
-        if (entries.size() == 1) {
-            in.details.put("key", map.show(entries.getFirst().key()));
-        }
-        if (!in.flag("dryRun")) {
-            map.admit(entries, overwrite);
-            inEntries(
-                    in,
-                    entries,
-                    CollectionImport.Entry::size,
-                    (part, options) -> done.addAndGet(map.put(part, overwrite, options)));
-        }
-        return Written.of(done.get(), entries.size());
+        MapCorrection map = collections().correct(in.text("name"));
+        CollectionImport.Entry entry =
+                checked(in, (where, line) -> map.entry(ExportLine.of(line))).getFirst();
+        in.details.put("key", map.show(entry.key()));
+        return Written.of(
+                in.flag("dryRun") ? 0 : map.put(entry, !in.flag("ifAbsent"), options(in, 0, in.timeout())), 1);
     }
 
     private Written remove(Arguments in) {
-        MapCorrection map = collections().correct(in.text("name"), "");
-        Bytes key = map.key(ExportLine.forCorrection(tree(in, "input")).get("key"));
+        MapCorrection map = collections().correct(in.text("name"));
+        Bytes key = map.key(ExportLine.of(tree(in, "input")).get("key"));
         in.details.put("key", map.show(key));
         return Written.of(map.remove(key, options(in, 0, in.timeout())), 1);
     }
@@ -332,20 +295,19 @@ public final class WriteRoutes {
         return converted;
     }
 
-    /** Writes items in as few log entries as is safe. A repeated request splits them alike, and so runs none twice. */
-    private <T> void inEntries(
-            Arguments in, List<T> items, ToIntFunction<T> size, BiConsumer<List<T>, WriteOptions> write) {
+    /** Writes calls in as few log entries as is safe. A repeated request splits them alike, and so runs none twice. */
+    private void inEntries(Arguments in, List<Call> calls, BiConsumer<List<Call>, WriteOptions> write) {
         long deadline = Waits.deadline(node.host(), in.timeout());
         int from = 0;
-        while (from < items.size()) {
-            int room = node.config().limits().commandSize() / 2 - size.applyAsInt(items.get(from));
+        while (from < calls.size()) {
+            int room = node.config().limits().commandSize() / 2 - calls.get(from).command.length;
             int to = from + 1;
-            while (to < items.size() && size.applyAsInt(items.get(to)) + ImportRequest.PART_OVERHEAD <= room) {
-                room -= size.applyAsInt(items.get(to++)) + ImportRequest.PART_OVERHEAD;
+            while (to < calls.size() && calls.get(to).command.length + ImportRequest.PART_OVERHEAD <= room) {
+                room -= calls.get(to++).command.length + ImportRequest.PART_OVERHEAD;
             }
             try {
                 write.accept(
-                        items.subList(from, to),
+                        calls.subList(from, to),
                         options(in, from, Waits.max(Waits.left(node.host(), deadline), Duration.ofMillis(1))));
             } catch (MusterException e) {
                 throw from == 0

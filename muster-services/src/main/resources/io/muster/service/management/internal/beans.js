@@ -1,6 +1,6 @@
 // The data of the beans. It loads only on request, because each read is audited and may make writes wait.
 import { PAGE, actions, button, byId, call, element, json, key, show, table } from './common.js';
-import { DOCUMENT, download } from './exports.js';
+import { askExport } from './exports.js';
 import { showHistory } from './history.js';
 import { askCall } from './writes.js';
 
@@ -24,7 +24,7 @@ async function list() {
     element('h3', '', bean.name, element('span', 'muted', bean.group), actions(
       button('History', '', () => { chosen = null; showHistory(bean); }),
       button('Call a write', '', () => askCall(bean, reload)),
-      button('Export', '', () => download(bean.name + '.json', 'beans/export', scope(bean), DOCUMENT)))),
+      button('Export', '', () => askExport(bean.name, scope(bean))))),
     table(bean.fields, 'It has no saved fields.', {
       Field: field => button(field.name, 'link', () => choose(bean, field)),
       Type: field => element('span', 'muted', field.type),

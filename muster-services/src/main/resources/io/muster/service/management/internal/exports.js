@@ -4,26 +4,14 @@ import { ask } from './form.js';
 
 let running = null;
 
-/** An export of JSON Lines, which states its number of entries in the first line and in the last. */
-const LINES = {
-  total: head => Number(/"entries":(\d+)}}\n/.exec(head)?.[1] ?? -2) + 2,
-  check(lines, total, tail) {
-    const last = JSON.parse(/\n({"(?:end|error)":.*})\n$/.exec(tail)?.[1] ?? '{}');
-    if (last.end?.entries !== lines - 2) throw new Error(last.error ?? 'the download broke off');
-    return last.end.notShown ? `; ${last.end.notShown} keys and values are not shown, because this node does not know their classes` : '';
-  },
-};
+/** Checks the last line of an export, which states its number of entries. Returns a remark for the user. */
+function check(lines, tail) {
+  const last = JSON.parse(/\n({"(?:end|error)":.*})\n$/.exec(tail)?.[1] ?? '{}');
+  if (last.end?.entries !== lines - 2) throw new Error(last.error ?? 'the download broke off');
+  return last.end.notShown ? `; ${last.end.notShown} keys and values are not shown, because this node does not know their classes` : '';
+}
 
-/** An export of one bean, whose first line states its number of lines. */
-export const DOCUMENT = {
-  total: head => Number(/,"lines":(\d+),"fields":/.exec(head)?.[1] ?? 0),
-  check(lines, total) {
-    if (!total || lines !== total) throw new Error('the download broke off');
-    return '';
-  },
-};
-
-async function receive(response, format, report) {
+async function receive(response, report) {
   const reader = response.body.getReader();
   const parts = [];
   let head = '';
@@ -34,17 +22,16 @@ async function receive(response, format, report) {
     parts.push(new Blob([chunk.value]));
     if (!lines) {
       head += new TextDecoder().decode(chunk.value);
-      total = format.total(head);
+      total = Number(/"entries":(\d+)}}\n/.exec(head)?.[1] ?? -2) + 2;
     }
     for (let at = chunk.value.indexOf(10); at >= 0; at = chunk.value.indexOf(10, at + 1)) lines++;
     if (total) report(Math.min(1, lines / total));
   }
   const file = new Blob(parts, { type: response.headers.get('Content-Type') });
-  return { file, remark: format.check(lines, total, await file.slice(-8192).text()) };
+  return { file, remark: check(lines, await file.slice(-8192).text()) };
 }
 
-export async function download(name, route, parameters, format = LINES) {
-  if (running) return;
+async function download(name, parameters) {
   running = new AbortController();
   const text = element('div', '', `Exporting ${name}…`);
   const bar = element('progress', '');
@@ -52,7 +39,7 @@ export async function download(name, route, parameters, format = LINES) {
   byId('bean-export').replaceChildren(text, bar, stop);
   byId('bean-export').hidden = false;
   try {
-    const { file, remark } = await receive(await send(route, parameters, 'POST', undefined, running.signal), format, share => {
+    const { file, remark } = await receive(await send('export', parameters, 'POST', undefined, running.signal), share => {
       bar.value = share;
       text.textContent = `Exporting ${name}: ${Math.floor(100 * share)}%`;
     });
@@ -71,7 +58,7 @@ export async function download(name, route, parameters, format = LINES) {
 export function askExport(name, parameters) {
   ask(`Export ${name}`, 'Export', [{ name: 'values', label: 'Sensitive values', options: ['masked', 'unmasked'] }], ({ values }) => {
     if (running) throw new Error('Another export is running. Wait for its end, or stop it.');
-    download(name + '.jsonl', 'export', { ...parameters, unmasked: values === 'unmasked' });
+    download(name + '.jsonl', { ...parameters, unmasked: values === 'unmasked' });
     return { notice: '' };
   });
 }

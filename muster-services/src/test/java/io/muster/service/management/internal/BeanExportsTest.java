@@ -16,15 +16,18 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BeanExportsTest {
     static final class Notes {
-        final List<String> lines = new ArrayList<>();
+        /** Mutable elements are written during the capture. */
+        final List<List<String>> lines = new ArrayList<>();
     }
 
     private long now;
@@ -44,14 +47,18 @@ class BeanExportsTest {
 
     @Test
     void theFileIsInTheDataDirectory() throws IOException {
-        notes.lines.add("x".repeat(2 * ExportSpool.MEMORY_BYTES));
+        notes.lines.add(List.of("x".repeat(2 * ExportSpool.MEMORY_BYTES)));
         Files.delete(directory);
         String message = assertThrows(RuntimeException.class, this::capture).getMessage();
         assertTrue(message.contains(directory.toString()), message);
     }
 
     private ApiResponse capture() {
-        return exports.capture(bean, "default", 7, now + 1);
+        return capture(Duration.ofNanos(1));
+    }
+
+    private ApiResponse capture(Duration timeout) {
+        return exports.lines(false, timeout, export -> export.addBeans("default", List.of(bean), ""));
     }
 
     private static String body(ApiResponse response) throws IOException {
@@ -63,12 +70,14 @@ class BeanExportsTest {
     @Test
     void whatExceedsTheMemoryComesBackFromTheFile() throws IOException {
         for (int i = 0; i < 5; i++) {
-            notes.lines.add(Integer.toString(i).repeat(ExportSpool.MEMORY_BYTES / 4));
+            notes.lines.add(List.of(Integer.toString(i).repeat(ExportSpool.MEMORY_BYTES / 4)));
         }
-        String json = body(capture());
-        Map<?, ?> export = (Map<?, ?>) Json.parse(json);
-        assertTrue(export.get("fields").equals(Map.of("lines", notes.lines)));
-        assertEquals(json.lines().count() + "", export.get("lines").toString());
+        List<Object> values = body(capture())
+                .lines()
+                .<Object>map(line -> ((Map<?, ?>) Json.parse(line)).get("value"))
+                .filter(Objects::nonNull)
+                .toList();
+        assertTrue(values.equals(notes.lines));
     }
 
     @Test
@@ -83,16 +92,17 @@ class BeanExportsTest {
 
     @Test
     void aCaptureEndsAtItsDeadlineAndMakesRoomForTheNext() {
+        notes.lines.add(List.of("late"));
         assertEquals(
                 "MUSTER-0670",
-                assertThrows(ServiceException.class, () -> exports.capture(bean, "default", 7, now - 1))
+                assertThrows(ServiceException.class, () -> capture(Duration.ofNanos(-1)))
                         .code());
         assertEquals(200, capture().status());
     }
 
     @Test
     void aCancelledExportSendsNoValues() {
-        notes.lines.add("address");
+        notes.lines.add(List.of("address"));
         ApiResponse running = capture();
         exports.cancel();
         assertThrows(IOException.class, () -> body(running));

@@ -138,14 +138,15 @@ class DataRoutesTest {
         AdminCalls admin = admin("n1");
         admin.get("collections/entry?name=cards&key={\"row\":\"A\",\"place\":1}")
                 .is(200, "\"number\":\"***\"");
-        admin.post("collections/put?name=cards&idempotencyKey=a", lines(entries(admin.post("export", ""))))
+        admin.post("import?idempotencyKey=a", lines(entries(admin.post("export", ""))))
                 .is(400, "line 1: a part of this entry is masked");
         AdminCalls withoutClasses = admin("n2");
         withoutClasses.post("export", "").is(200, "\"notShown\":2");
         List<String> whole = entries(withoutClasses.post("export?unmasked", ""));
         cards.clear();
         admin.post("import?idempotencyKey=b", lines(whole)).is(400, "did not know its class");
-        admin.post("collections/put?name=cards&idempotencyKey=a", lines(whole)).is(200, "\"done\":1");
+        admin.post("import?idempotencyKey=c", lines(whole).replace(",\"inexact\":\"untyped\"", ""))
+                .is(200, "\"outcomes\":\"A\"");
         assertEquals(new Card("ada", "4111"), cards.get(new Seat("A", 1)));
     }
 
@@ -174,7 +175,13 @@ class DataRoutesTest {
         map.clear();
         map.put("newer", 2L);
         cluster.sim().runFor(Duration.ofSeconds(10));
-        admin.post("collections/put?name=m&ifAbsent&idempotencyKey=a", saved).is(200, "\"done\":2,\"skipped\":2");
+        admin.post("import?idempotencyKey=a", saved).is(200, "\"failure\":null");
+        admin.post(
+                        "collections/put?name=m&idempotencyKey=b",
+                        "{\"input\":{\"key\":\"short\",\"value\":1,\"expiresAt\":\"1970-01-01T00:00:01Z\"}}")
+                .is(200, "\"done\":0");
+        admin.post("collections/put?name=m&ifAbsent&idempotencyKey=c", "{\"input\":{\"key\":\"newer\",\"value\":1}}")
+                .is(200, "\"done\":0");
         assertEquals(Map.of("lost", 1L, "newer", 2L, "long", 1L), Map.copyOf(map));
         cluster.sim().runFor(Duration.ofSeconds(11));
         assertEquals(Map.of("lost", 1L, "newer", 2L), Map.copyOf(map));
@@ -190,7 +197,11 @@ class DataRoutesTest {
         assertNull(map.put("a", 2L));
         admin("n2").post(remove, "{\"input\":{\"key\":\"a\"}}").is(200, "\"done\":1");
         String put = "collections/put?name=m&idempotencyKey=b";
-        admin.post(put, lines(List.of("{\"key\":\"a\",\"value\":3}", "{\"key\":\"b\",\"value\":\"x\"}")))
+        admin.post(
+                        "import?overwrite&idempotencyKey=b",
+                        lines(List.of(
+                                "{\"collection\":\"m\",\"key\":\"a\",\"value\":3}",
+                                "{\"collection\":\"m\",\"key\":\"b\",\"value\":\"x\"}")))
                 .is(400, "line 2: value: expected a whole number");
         admin.post(put, "{\"input\":{\"key\":\"a\"}}").is(400, "value is missing");
         admin.post(put + "&dryRun", "{\"input\":{\"key\":\"a\",\"value\":3}}").is(200, "\"done\":0");
