@@ -1,14 +1,14 @@
 package io.muster.cli;
 
 import io.muster.json.Json;
+import io.muster.platform.TextFiles;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -26,18 +26,14 @@ final class JsonFile implements Closeable {
     private int end;
     private long line = 1;
 
-    /** Opens UTF-8, or UTF-16, which a redirection in PowerShell writes. The name {@code -} is standard input. */
+    /** Opens UTF-8, or UTF-16 with a byte order mark, as PowerShell writes it. The name {@code -} is standard input. */
     JsonFile(Path file) throws IOException {
         InputStream bytes =
                 new BufferedInputStream(file.toString().equals("-") ? System.in : Files.newInputStream(file));
         bytes.mark(2);
-        int first = bytes.read();
-        int second = bytes.read();
+        byte[] head = bytes.readNBytes(2);
         bytes.reset();
-        Charset charset = first >= 0xFE || first == 0
-                ? StandardCharsets.UTF_16
-                : second == 0 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
-        in = new InputStreamReader(bytes, charset.newDecoder());
+        in = new InputStreamReader(bytes, TextFiles.charsetOf(head).newDecoder());
     }
 
     /** Parses JSON, and names its place in a refusal. */
@@ -58,6 +54,10 @@ final class JsonFile implements Closeable {
         if (at == end) {
             at = 0;
             end = Math.max(0, in.read(buffer));
+        }
+        if (at < end && buffer[at] == 0) {
+            // JSON has no such character, but other encodings look like this in UTF-8.
+            throw new CharacterCodingException();
         }
         return at < end ? buffer[at] : -1;
     }

@@ -12,7 +12,7 @@ public final class TextFiles {
     private TextFiles() {}
 
     /**
-     * Returns text in UTF-8 or UTF-16 without its byte order mark.
+     * Decodes UTF-8, or UTF-16 that begins with a byte order mark. The result has no leading mark.
      *
      * @throws IllegalArgumentException if the bytes have another encoding; the message shows none of them
      */
@@ -23,7 +23,7 @@ public final class TextFiles {
                 charset.newDecoder().decode(ByteBuffer.wrap(content), out, true).isError();
         String text = out.flip().toString();
         if (text.indexOf(0) >= 0) {
-            throw refusal("it has zero characters, as UTF-32 and binary data do");
+            throw refusal("it has zero characters, as binary data, UTF-32 and UTF-16 without a byte order mark do");
         }
         if (invalid) {
             long line = 1 + text.chars().filter(each -> each == '\n').count();
@@ -49,25 +49,17 @@ public final class TextFiles {
      * derived its keys from this text.
      */
     public static String decodeCredentials(byte[] content) {
-        boolean wide = head(content) == 0xFFFE || head(content) == 0xFEFF;
-        return new String(content, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace(MARK, "");
+        return new String(content, charsetOf(content)).replace(MARK, "");
     }
 
-    /** Without a mark, the zero byte of a first ASCII character shows UTF-16. */
-    private static Charset charsetOf(byte[] content) {
-        int head = head(content);
-        if (head == 0xFEFF || (head & 0xFF00) == 0) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return head == 0xFFFE || (head & 0xFF) == 0 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
-    }
-
-    private static int head(byte[] content) {
-        return content.length < 2 ? -1 : ((content[0] & 0xFF) << 8) | (content[1] & 0xFF);
+    /** Returns UTF-16 if the bytes begin with its byte order mark, and otherwise UTF-8. */
+    public static Charset charsetOf(byte[] content) {
+        int head = content.length < 2 ? -1 : ((content[0] & 0xFF) << 8) | (content[1] & 0xFF);
+        return head == 0xFFFE || head == 0xFEFF ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 
     private static IllegalArgumentException refusal(String why) {
         return new IllegalArgumentException(
-                "the text has an unknown encoding: " + why + ". Save it as UTF-8 or UTF-16");
+                "the text has an unknown encoding: " + why + ". Save it as UTF-8, or as UTF-16 with a byte order mark");
     }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,15 +16,27 @@ class TextFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void unicodeIsReadAsTypedWithAndWithoutAMark(String name) {
-        for (String mark : List.of("", "\uFEFF")) {
-            assertEquals(TEXT, TextFiles.decode((mark + TEXT).getBytes(Charset.forName(name))));
-            assertEquals("Mühle", TextFiles.decodeList((mark + "Mühle").getBytes(Charset.forName(name))));
-        }
+    void aMarkSelectsTheEncoding(String name) {
+        assertEquals(TEXT, TextFiles.decode(("\uFEFF" + TEXT).getBytes(Charset.forName(name))));
+        assertEquals("Mühle", TextFiles.decodeList("\uFEFFMühle".getBytes(Charset.forName(name))));
+    }
+
+    @Test
+    void textWithoutAMarkIsUtf8() {
+        assertEquals(TEXT, TextFiles.decode(TEXT.getBytes(StandardCharsets.UTF_8)));
+        assertEquals("Mühle", TextFiles.decodeList("Mühle".getBytes(StandardCharsets.UTF_8)));
     }
 
     @ParameterizedTest
-    @CsvSource({"windows-1252,line 2", "IBM850,line 2", "UTF-32LE,UTF-32", "UTF-32BE,UTF-32", "X-UTF-32LE-BOM,UTF-32"})
+    @CsvSource({
+        "windows-1252,line 2",
+        "IBM850,line 2",
+        "UTF-16LE,without a byte order mark",
+        "UTF-16BE,without a byte order mark",
+        "UTF-32LE,UTF-32",
+        "UTF-32BE,UTF-32",
+        "X-UTF-32LE-BOM,UTF-32"
+    })
     void anotherEncodingIsRefused(String name, String cause) {
         byte[] bytes = TEXT.getBytes(Charset.forName(name));
         String message = assertThrows(IllegalArgumentException.class, () -> TextFiles.decode(bytes))

@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class SharedSecretTest {
@@ -39,5 +41,24 @@ class SharedSecretTest {
                             .getPublicKey(),
                     charset.name());
         }
+    }
+
+    /** The keys are those of 465c704d, which read a file without a mark as UTF-8, including its zero bytes. */
+    @ParameterizedTest
+    @CsvSource({
+        "UTF-8, false, MCowBQYDK2VwAyEAX6oQ3YTzDE5vEla/2YRCfY7ZJ5xtK89ZNthBJZMJYcs=",
+        "UTF-16LE, true, MCowBQYDK2VwAyEAX6oQ3YTzDE5vEla/2YRCfY7ZJ5xtK89ZNthBJZMJYcs=",
+        "UTF-16LE, false, MCowBQYDK2VwAyEA1VqvZWZCWTGMx/V9z0kb8Wyhw2tUF0LuWcL69CR2oPM=",
+        "UTF-16BE, false, MCowBQYDK2VwAyEAn69eXhKaXh85+wNF50bXl5niMya+ErgUKMo+SgupN8o="
+    })
+    void aFileKeepsItsKeyInEachEncoding(String charset, boolean marked, String key, @TempDir Path directory)
+            throws Exception {
+        String text = (marked ? "\uFEFF" : "") + "0123456789abcdef".repeat(2);
+        Path file = Files.writeString(directory.resolve("secret"), text, Charset.forName(charset));
+        SharedSecret secret = SharedSecret.read(CredentialFile.read("key", file.toString()));
+        assertEquals(
+                key,
+                Base64.getEncoder()
+                        .encodeToString(secret.chain().getFirst().getPublicKey().getEncoded()));
     }
 }
