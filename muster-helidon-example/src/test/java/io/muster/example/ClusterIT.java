@@ -232,7 +232,9 @@ class ClusterIT {
         try (ProcessCluster cluster = start()) {
             cluster.awaitReady();
             NodeProcess left = cluster.nodes().getFirst();
-            left.http().put("/kv/k", "v");
+            assertEquals(200, left.http().put("/kv/k", "v").code());
+            // The leader may answer before this node has applied the write. A linearizable read waits for that.
+            assertEquals("v", left.http().get("/kv/k").field("value"));
             for (NodeProcess other : cluster.others(left)) {
                 other.kill();
             }
