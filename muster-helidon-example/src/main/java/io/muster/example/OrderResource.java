@@ -1,6 +1,5 @@
 package io.muster.example;
 
-import io.muster.ServiceException;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RequestRefusedException;
 import io.muster.service.workflow.StartOptions;
@@ -63,22 +62,9 @@ public class OrderResource {
     }
 
     private WorkflowHandle<String> start(String id, Order order, @Nullable String customer) {
-        if (customer != null) {
-            try {
-                return workflows.start(
-                        OrderFlow.class, id, order, StartOptions.DEFAULT.withAttribute(CUSTOMER, customer));
-            } catch (ServiceException e) {
-                requireUpgrading(e);
-            }
-        }
-        return workflows.start(OrderFlow.class, id, order);
-    }
-
-    /** Attributes and requests are refused while a member runs the previous release. Orders then go on without them. */
-    private static void requireUpgrading(ServiceException failure) {
-        if (!failure.code().equals("MUSTER-0871")) {
-            throw failure;
-        }
+        return customer == null
+                ? workflows.start(OrderFlow.class, id, order)
+                : workflows.start(OrderFlow.class, id, order, StartOptions.DEFAULT.withAttribute(CUSTOMER, customer));
     }
 
     /** Approves or rejects an order, also before it waits for that. With {@code waitMs}, it waits for the answer. */
@@ -107,8 +93,6 @@ public class OrderResource {
                 return Rest.json(202, "id", id);
             } catch (IllegalArgumentException e) {
                 throw Rest.bad(String.valueOf(e.getMessage()));
-            } catch (ServiceException e) {
-                requireUpgrading(e);
             }
         }
         return Rest.checked(() -> {

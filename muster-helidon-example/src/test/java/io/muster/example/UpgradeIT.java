@@ -33,13 +33,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades three processes from a release to this build, one at a time, under orders, deposits and locks. If the
- * release has clients, one of them takes its share of the calls, and is never upgraded.
+ * Upgrades three processes from the previous release to this build, one at a time, under orders, deposits and locks. Two
+ * of them are rolled back on the way. A client of that release and one of this build take their share of the calls.
  */
 @Tag("deep")
 class UpgradeIT {
@@ -66,31 +65,31 @@ class UpgradeIT {
 
     private record Load(AtomicInteger rounds, CompletableFuture<Void> end) {}
 
-    static List<String> releases() {
-        return Releases.newest(3);
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void everyAcknowledgedCallTakesEffectOnce(String release) throws Exception {
-        Path released = ReleasedExample.jar(release);
+    @Test
+    void everyAcknowledgedCallTakesEffectOnce() throws Exception {
+        Path released = ReleasedExample.jar(Releases.PREVIOUS);
         for (String id : List.of("n1", "n2", "n3")) {
             install(id, released);
         }
         try (TestSink sink = new TestSink();
                 ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command(sink));
-                ProcessCluster clients = startClient(released, started);
+                ProcessCluster clients = startClient("old", released, started);
+                ProcessCluster newClients = startClient("new", CURRENT, started);
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             cluster = started;
             targets = cluster.nodes();
             try {
                 cluster.awaitReady();
-                addClient(clients, callers);
+                addClient("old", clients, callers);
+                addClient("new", newClients, callers);
                 Load orders = start(callers, this::order);
                 Load deposits = start(callers, this::deposit);
                 start(callers, round -> lock());
                 start(callers, round -> lock());
-                upgrade();
+                awaitProgress();
+                roll(CURRENT, "n1", "n2");
+                roll(released, "n2", "n1");
+                roll(CURRENT, "n1", "n2", "n3");
                 loading = false;
                 loads.forEach(load -> load.end().join());
                 checkOrders(orders.rounds().get(), sink);
@@ -98,12 +97,83 @@ class UpgradeIT {
                 cluster.awaitReady();
                 checkClient(clients, sink);
             } catch (AssertionError | RuntimeException e) {
-                throw cluster.failure(clients.failure(e));
+                throw cluster.failure(clients.failure(newClients.failure(e)));
             } finally {
                 loading = false;
                 callers.shutdownNow();
             }
         }
+    }
+
+    @Test
+    void anOlderMemberIsRefusedAndLosesNothing() throws Exception {
+        Path older = ReleasedExample.jar(Releases.ALL.get(1));
+        for (String id : List.of("n1", "n2", "n3")) {
+            install(id, older);
+        }
+        try (TestSink sink = new TestSink();
+                ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command(sink))) {
+            cluster = started;
+            targets = cluster.nodes();
+            try {
+                cluster.awaitReady();
+                count(cluster.node("n1"), "c", 0);
+                // The operator skips a release, and then does what the message says.
+                awaitRefusal("n1", CURRENT);
+                count(cluster.node("n2"), "c", 1);
+                for (String id : List.of("n1", "n2", "n3")) {
+                    restart(id, ReleasedExample.jar(Releases.PREVIOUS));
+                    cluster.awaitReady();
+                }
+                count(cluster.node("n1"), "c", 2);
+                for (String id : List.of("n1", "n2", "n3")) {
+                    restart(id, CURRENT);
+                    cluster.awaitReady();
+                }
+                count(cluster.node("n3"), "c", 3);
+            } catch (AssertionError | RuntimeException e) {
+                throw cluster.failure(e);
+            }
+        }
+    }
+
+    @Test
+    void aMemberThatMissedTheUpgradeOfAllIsRefusedAndCatchesUpLater() throws Exception {
+        Path older = ReleasedExample.jar(Releases.ALL.get(1));
+        for (String id : List.of("n1", "n2", "n3")) {
+            install(id, older);
+        }
+        try (TestSink sink = new TestSink();
+                ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command(sink))) {
+            cluster = started;
+            targets = cluster.nodes();
+            try {
+                cluster.awaitReady();
+                count(cluster.node("n3"), "c", 0);
+                cluster.nodes().forEach(node -> assertTrue(node.stop(TIMEOUT), node + " stops"));
+                restart("n1", CURRENT);
+                restart("n2", CURRENT);
+                count(cluster.node("n1"), "c", 1);
+                awaitRefusal("n3", older);
+                count(cluster.node("n2"), "c", 2);
+                restart("n3", CURRENT);
+                cluster.awaitReady();
+                count(cluster.node("n3"), "c", 3);
+                cluster.awaitEqualDigests();
+            } catch (AssertionError | RuntimeException e) {
+                throw cluster.failure(e);
+            }
+        }
+    }
+
+    /** Starts a node with a jar that cannot work beside the others. Its log must say what to run. */
+    private void awaitRefusal(String id, Path jar) throws IOException {
+        NodeProcess node = cluster.node(id);
+        long since = node.printedBytes();
+        restart(id, jar);
+        Await.until(id + " reports the refusal", TIMEOUT, () -> node.firstLine("first run " + Releases.PREVIOUS, since)
+                .isPresent());
+        assertFalse(node.ready());
     }
 
     /** Each node starts the jar behind a link of its own, so a restart can change its release. */
@@ -113,7 +183,7 @@ class UpgradeIT {
     }
 
     /** Starts a client as the only process of a second cluster. The later of two equal options counts. */
-    private ProcessCluster startClient(Path jar, ProcessCluster members) {
+    private ProcessCluster startClient(String name, Path jar, ProcessCluster members) {
         String peers = members.nodes().stream()
                 .map(node -> node.id() + "=127.0.0.1:" + node.clusterPort())
                 .collect(Collectors.joining(","));
@@ -124,21 +194,22 @@ class UpgradeIT {
                 "-Dmuster.role=client",
                 "-Dmuster.node.id=web",
                 "-Dmuster.peers=" + peers);
-        return ProcessCluster.startWithoutProxies(1, directory.resolve("client"), command);
+        return ProcessCluster.startWithoutProxies(1, directory.resolve(name), command);
     }
 
-    private void addClient(ProcessCluster clients, ExecutorService callers) {
+    private void addClient(String name, ProcessCluster clients, ExecutorService callers) {
         clients.awaitReady();
         NodeProcess client = clients.nodes().getFirst();
         targets = Stream.concat(targets.stream(), Stream.of(client)).toList();
-        start(callers, round -> count(client, round));
+        start(callers, round -> count(client, name, round));
     }
 
-    /** Writes to a bean and reads it, through one process. */
-    private void count(NodeProcess node, int round) {
-        Answer written = call(200, any -> node.http().post("/counters/c/add?delta=1", "text/plain", "", "c" + round));
+    /** Writes to a counter of a bean and reads it, through one process. */
+    private void count(NodeProcess node, String name, int round) {
+        String path = "/counters/" + name;
+        Answer written = call(200, any -> node.http().post(path + "/add?delta=1", "text/plain", "", name + round));
         assertEquals(Integer.toString(round + 1), written.field("value"));
-        Answer read = call(200, any -> node.http().get("/counters/c"));
+        Answer read = call(200, any -> node.http().get(path));
         assertEquals(written.field("value"), read.field("value"));
     }
 
@@ -159,15 +230,19 @@ class UpgradeIT {
         Files.createSymbolicLink(link, jar.toAbsolutePath());
     }
 
-    private void upgrade() throws IOException {
-        awaitProgress();
-        for (NodeProcess node : cluster.nodes()) {
-            assertTrue(node.stop(TIMEOUT), node + " stops");
-            install(node.id(), CURRENT);
-            node.start();
+    private void roll(Path jar, String... ids) throws IOException {
+        for (String id : ids) {
+            restart(id, jar);
             cluster.awaitReady();
             awaitProgress();
         }
+    }
+
+    private void restart(String id, Path jar) throws IOException {
+        NodeProcess node = cluster.node(id);
+        assertTrue(!node.alive() || node.stop(TIMEOUT), node + " stops");
+        install(id, jar);
+        node.start();
     }
 
     private Load start(ExecutorService callers, IntConsumer round) {

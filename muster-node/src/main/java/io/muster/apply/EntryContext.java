@@ -26,7 +26,7 @@ final class EntryContext extends ReplayScope implements ApplyContext {
     private final CommandId commandId;
     /**
      * Derives from the group and the log index. Without a secret, it alone seeds the values, as on nodes below
-     * {@code HandshakeInfo.LEVEL_SECRETS}.
+     * format 2.
      */
     private final long seed;
 
@@ -55,13 +55,13 @@ final class EntryContext extends ReplayScope implements ApplyContext {
 
     @Override
     protected boolean isSharedWithOlder() {
-        // Nodes below HandshakeInfo.LEVEL_SECRETS halt at the first secret. A migration has no term, and no result.
+        // Releases without secrets have written only entries without one. A migration has no term, and no result.
         return secret.length == 0 && term > 0;
     }
 
     @Override
     protected boolean hasOldLimits() {
-        // A service has no secret. Its leader admits such values only if all members read them.
+        // A service has no secret, and its results never depend on the limits.
         return term > 0 && !GroupSecret.allowsAllValues(secret) && !group.startsWith("muster-");
     }
 

@@ -287,7 +287,7 @@ public final class Envelope {
 
     /**
      * Marks a COMMAND envelope as a write of {@code AcceptedWork}. The mark takes the place of the time, so it never
-     * reaches the log, and an older leader ignores it.
+     * reaches the log.
      */
     public static void markAccepted(byte[] envelope) {
         LONG.set(envelope, TIME, ACCEPTED);
@@ -369,19 +369,21 @@ public final class Envelope {
 
     /**
      * Flags a COMMAND envelope so that its idempotency key may grow the table beyond its byte limit instead of evicting
-     * other keys. Nodes below {@code HandshakeInfo.LEVEL_MANY_KEYS} halt at such an entry.
+     * other keys.
      */
     public static void markGrowing(byte[] envelope) {
         envelope[FLAGS] |= GROWS;
     }
 
     /**
-     * Returns a copy of a COMMAND envelope that also gives its group a new secret for random values. Nodes below
-     * {@code HandshakeInfo.LEVEL_SECRETS} halt at such an entry.
+     * Returns a copy of a COMMAND envelope that also gives its group a new secret for random values. The secret
+     * ends with the marks of {@link GroupSecret}.
      */
     public static byte[] withSecret(byte[] envelope, RandomGenerator random) {
         byte[] secret = new byte[SECRET_BYTES];
         random.nextBytes(secret);
+        LONG.set(secret, SECRET_BYTES - 2 * Long.BYTES, GroupSecret.VALUES_MARK);
+        LONG.set(secret, SECRET_BYTES - Long.BYTES, GroupSecret.WORK_MARK);
         int end = envelope.length - ((envelope[FLAGS] & SECRET) == 0 ? 0 : SECRET_BYTES);
         return ByteBuffer.allocate(end + SECRET_BYTES)
                 .put(envelope, 0, end)
@@ -390,26 +392,25 @@ public final class Envelope {
                 .array();
     }
 
-    /** Marks the secret of an envelope from {@link #withSecret}, so that the writes under it can start work. */
-    public static byte[] allowingWork(byte[] envelope) {
-        LONG.set(envelope, envelope.length - Long.BYTES, GroupSecret.WORK_MARK);
-        return envelope;
-    }
-
-    /** Like {@link #allowingWork}, but the writes can also encode the values that older nodes refuse. */
-    public static byte[] allowingAllValues(byte[] envelope) {
-        LONG.set(envelope, envelope.length - 2 * Long.BYTES, GroupSecret.VALUES_MARK);
-        return allowingWork(envelope);
+    /**
+     * Returns a COMMAND envelope with the same command and no key, whose session no node opens. Applying it runs
+     * nothing, but it can carry a secret.
+     */
+    public static byte[] withoutEffect(byte[] envelope) {
+        byte[] copy = command(
+                new CommandId(1, 1),
+                0,
+                null,
+                decodeCommand(Payload.wrap(envelope)).bytes());
+        copy[FLAGS] = (byte) (envelope[FLAGS] & BULK);
+        return copy;
     }
 
     static boolean setsTime(Payload envelope) {
         return (envelope.byteAt(FLAGS) & SETS_TIME) != 0;
     }
 
-    /**
-     * Returns a copy of a COMMAND envelope whose time replaces a later log time. Nodes below
-     * {@code HandshakeInfo.LEVEL_TIME_SET_BACK} halt at it.
-     */
+    /** Returns a copy of a COMMAND envelope whose time replaces a later log time. */
     public static byte[] settingTime(byte[] envelope) {
         byte[] copy = envelope.clone();
         copy[FLAGS] |= SETS_TIME;
@@ -428,7 +429,7 @@ public final class Envelope {
         return operation(VOID, out.toByteArray());
     }
 
-    /** Creates a SESSION payload that erases results. Nodes below {@code HandshakeInfo.LEVEL_WORK} halt at it. */
+    /** Creates a SESSION payload that erases results.  */
     public static byte[] erasure(long upTo) {
         return operation(ERASE, Packer.pack(out -> out.integer(upTo)));
     }

@@ -15,13 +15,10 @@ import java.nio.ByteOrder;
 record GroupSecret(long term, byte[] bytes) {
     static final GroupSecret NONE = new GroupSecret(0, new byte[0]);
 
-    /**
-     * Ends a secret whose leader knew all members to have {@code HandshakeInfo.LEVEL_WORK}. An older node takes these
-     * bytes for random ones, so they do not prevent a downgrade.
-     */
+    /** Ends a secret under which writes can start work. Entries under a secret without it replay as they ran. */
     static final long WORK_MARK = 0x6D75_7374_6572_0005L;
 
-    /** Precedes {@link #WORK_MARK} if that leader also knew all members to have {@code LEVEL_ALL_VALUES}. */
+    /** Precedes {@link #WORK_MARK} in a secret under which writes can also encode all values. */
     static final long VALUES_MARK = 0x6D75_7374_6572_0006L;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -40,10 +37,7 @@ record GroupSecret(long term, byte[] bytes) {
         return new GroupSecret(in.integer(), in.binary());
     }
 
-    /**
-     * Writes the section of a snapshot. A group without a secret has none, so nodes below
-     * {@code HandshakeInfo.LEVEL_SECRETS} can load it.
-     */
+    /** Writes the section of a snapshot. A group without a secret has none. */
     void write(StateFormat.Writer out) throws IOException {
         if (term > 0) {
             out.section("secret", section -> {

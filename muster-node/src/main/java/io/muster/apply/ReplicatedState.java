@@ -496,10 +496,7 @@ public final class ReplicatedState {
         }
     }
 
-    /**
-     * Returns whether a bulk write (one log entry with several commands) has been applied. If so, every replica must
-     * already support bulk writes.
-     */
+    /** Returns whether a bulk write, which is one log entry with several commands, has been applied. */
     public boolean hasAppliedBulk() {
         return appliedBulk;
     }
@@ -551,13 +548,8 @@ public final class ReplicatedState {
         return secret.term();
     }
 
-    /** Returns whether all members had {@code HandshakeInfo.LEVEL_WORK} when the group got its secret. Thread-safe. */
-    public boolean allowsWork() {
-        return GroupSecret.allowsWork(secret.bytes());
-    }
-
-    /** Like {@link #allowsWork}, for {@code HandshakeInfo.LEVEL_ALL_VALUES}. */
-    public boolean allowsAllValues() {
+    /** Returns whether the group's secret has all marks of the previous release. Any thread may call this method. */
+    public boolean isAtFloor() {
         return GroupSecret.allowsAllValues(secret.bytes());
     }
 

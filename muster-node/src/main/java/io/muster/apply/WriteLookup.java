@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds what the reply to a write leaves out: the details of its exception, and the result under a key that has
- * conflicted. A leader of an older version has no answer, which counts as not found.
+ * conflicted.
  *
  * <pre>
  * request  str group, then 1, int index | 2, str key

@@ -7,7 +7,6 @@ import io.muster.codec.msgpack.OrderPolicy;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.SpareBuffers;
 import io.muster.codec.msgpack.Unpacker;
-import io.muster.codec.shape.Graphs;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.Subclasses;
 import io.muster.codec.type.Masks;
@@ -37,14 +36,6 @@ public final class ArgumentsCodec {
         this.sensitiveFields = Set.copyOf(found);
         this.where = where;
         this.parameters = List.copyOf(parameters);
-    }
-
-    /**
-     * Returns whether data may contain an argument with a cycle, which nodes below {@code HandshakeInfo.LEVEL_SECRETS}
-     * cannot decode.
-     */
-    public static boolean mayHaveCycle(byte[] encoded) {
-        return Graphs.mayBeIn(encoded);
     }
 
     /** Returns the shapes of the parameters, in order. */

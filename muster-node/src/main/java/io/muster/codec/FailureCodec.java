@@ -73,7 +73,7 @@ public final class FailureCodec {
     private final Map<String, FailureType> registry;
     private final List<CodecProblem> problems;
 
-    /** The registered classes whose fields versions below {@code HandshakeInfo.LEVEL_SECRETS} leave out. */
+    /** The registered classes whose fields versions below format 2 leave out. */
     private final Set<String> added;
 
     private FailureCodec(Map<String, FailureType> registry, List<CodecProblem> problems, Set<String> added) {
@@ -104,7 +104,7 @@ public final class FailureCodec {
 
     /**
      * Returns a codec that also knows the classes of another one, which versions below
-     * {@code HandshakeInfo.LEVEL_SECRETS} do not register. It leaves out their fields in the entries that such a
+     * format 2 do not register. It leaves out their fields in the entries that such a
      * version may apply.
      */
     public FailureCodec with(FailureCodec other) {

@@ -1,7 +1,6 @@
 package io.muster.codec;
 
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -20,7 +19,6 @@ public final class StateFindings implements AutoCloseable {
 
     private final @Nullable StateFindings outer = CURRENT.get();
     private final boolean inspects;
-    private final @Nullable String olderMember;
     private final TreeSet<String> changes = new TreeSet<>();
     private final TreeSet<String> failures = new TreeSet<>();
 
@@ -31,24 +29,18 @@ public final class StateFindings implements AutoCloseable {
     private boolean brief;
     private @Nullable String largeField;
 
-    private StateFindings(boolean inspects, @Nullable String olderMember) {
+    private StateFindings(boolean inspects) {
         this.inspects = inspects;
-        this.olderMember = olderMember;
     }
 
-    /**
-     * Starts to collect the findings of a snapshot. The state must not change until this instance is closed.
-     *
-     * @param olderMember a member whose Muster version may be unable to read subclasses, or null. The snapshot fails
-     *     rather than let that member restore a different state.
-     */
-    public static StateFindings ofSnapshot(@Nullable String olderMember) {
-        return open(new StateFindings(false, olderMember));
+    /** Starts to collect the findings of a snapshot. The state must not change until this instance is closed. */
+    public static StateFindings ofSnapshot() {
+        return open(new StateFindings(false));
     }
 
     /** Starts to collect, and makes {@code LiveState.inspect} examine its state. */
     public static StateFindings ofInspection() {
-        return open(new StateFindings(true, null));
+        return open(new StateFindings(true));
     }
 
     private static StateFindings open(StateFindings findings) {
@@ -63,11 +55,9 @@ public final class StateFindings implements AutoCloseable {
         if (current == null || current.inspects) {
             return surveyor.apply(states);
         }
-        // The notes of a survey fit only one form of shared objects.
-        Object key = List.of(states, OlderReaders.exist(), OlderReaders.limitValues());
-        if (current.survey == null || !key.equals(current.surveyed)) {
+        if (current.survey == null || !states.equals(current.surveyed)) {
             current.survey = surveyor.apply(states);
-            current.surveyed = key;
+            current.surveyed = states;
         }
         return (R) Objects.requireNonNull(current.survey);
     }
@@ -95,12 +85,6 @@ public final class StateFindings implements AutoCloseable {
     public static boolean inspects() {
         StateFindings current = CURRENT.get();
         return current != null && current.inspects;
-    }
-
-    /** Returns the member that {@link #ofSnapshot} has named for the current thread, or null. */
-    public static @Nullable String olderMember() {
-        StateFindings current = CURRENT.get();
-        return current == null ? null : current.olderMember;
     }
 
     /** Records a value that would behave differently after a restore. */

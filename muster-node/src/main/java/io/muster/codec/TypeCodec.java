@@ -409,13 +409,13 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Encodes a value as {@link #copy} does, with the order of its sorted collections. A node or client of any version
+     * Encodes a value as {@link #copy} does, with the order of its sorted collections. A client of any version
      * may decode it, so shared objects are repeated as long as they fit {@link Packer#BYTES_MAX}.
      */
     @SuppressWarnings("try") // it acts through the current thread
     public byte[] encodeCopy(@Nullable T value) {
         if (nested) {
-            try (OlderReaders unused = new OlderReaders(OlderReaders.Oldest.WITHOUT_SHARED_VALUES)) {
+            try (OlderReaders unused = new OlderReaders()) {
                 return encodeWithOrders(value);
             } catch (NotEncodableException tooLarge) {
                 // Any other failure recurs below.

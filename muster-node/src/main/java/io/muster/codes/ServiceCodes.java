@@ -31,11 +31,8 @@ public final class ServiceCodes {
     public static final String RUN_FAILED = "MUSTER-0807";
     public static final String NO_CANDIDATE = "MUSTER-0808";
     public static final String SKIPPED_AFTER_RECOVERY = "MUSTER-0809";
-    public static final String GROUP_LEVEL_HELD = "MUSTER-0810";
     public static final String TASK_NOT_REMOVED = "MUSTER-0811";
     public static final String OTHER_PERIOD = "MUSTER-0812";
-    public static final String NO_RATE_LIMITERS = "MUSTER-0813";
-    public static final String GROUP_LEVEL_TOO_LOW = "MUSTER-0814";
     public static final String HOLD_PASSED_ON = "MUSTER-0815";
     public static final String NUMERIC_WEEKDAY = "MUSTER-0816";
     public static final String SCHEDULE_RESTARTED = "MUSTER-0817";
@@ -65,12 +62,10 @@ public final class ServiceCodes {
     public static final String NO_REPLY = "MUSTER-0859";
     public static final String ENTITY_THREW = "MUSTER-0860";
     public static final String CALL_CANCELLED = "MUSTER-0861";
-    public static final String SHARD_LEVEL_HELD = "MUSTER-0862";
     public static final String CYCLE_CALL_WITHDRAWN = "MUSTER-0863";
     public static final String CYCLE_CALL_BEGUN = "MUSTER-0864";
     public static final String RELAY_STALLED = "MUSTER-0868";
     public static final String SHARD_NEARLY_FULL = "MUSTER-0869";
-    public static final String SHARD_LEVEL_TOO_LOW = "MUSTER-0871";
     public static final String ENTITY_BUSY = "MUSTER-0872";
     public static final String CONTEXT_UNUSABLE = "MUSTER-0873";
 

@@ -79,7 +79,7 @@ final class ReadRouting {
             int operation = in.integer(1, ReplicaReads.REST);
             int id = in.integer(Integer.MIN_VALUE, Integer.MAX_VALUE);
             CompletableFuture<byte[]> answer = reads.serve(id, operation, in);
-            return answer == null ? releases.answer(id, operation, in) : answer;
+            return answer == null ? releases.answer(id, in) : answer;
         });
         node.requests().serve(TurnAgent.TOPIC, request -> {
             Unpacker in = new Unpacker(request);

@@ -32,7 +32,7 @@ public abstract class ReplayScope {
 
     /**
      * Returns whether the calling thread applies an entry whose result must be encoded as on nodes below
-     * {@code HandshakeInfo.LEVEL_SECRETS}.
+     * format 2.
      */
     public static boolean needsOldEncoding() {
         ReplayScope scope = CURRENT.get();
@@ -41,7 +41,7 @@ public abstract class ReplayScope {
 
     /**
      * Returns whether the calling thread applies an entry in which encoding must fail for the values that nodes below
-     * {@code HandshakeInfo.LEVEL_ALL_VALUES} refuse. Such a failure can be the result of a write.
+     * format 6 refuse. Such a failure can be the result of a write.
      */
     public static boolean needsOldLimits() {
         ReplayScope scope = CURRENT.get();

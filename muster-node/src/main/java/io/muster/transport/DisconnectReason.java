@@ -44,7 +44,7 @@ public enum DisconnectReason {
     BAD_MAGIC(311, false),
     /** MUSTER-0312: the handshake is malformed or unexpected. */
     BAD_HELLO(312, false),
-    /** MUSTER-0313: the nodes have no wire version in common. Upgrade the older node. */
+    /** MUSTER-0313: the versions of Muster on the two nodes cannot work together. Upgrade the older node. */
     NO_COMMON_VERSION(313, false),
     /** MUSTER-0314: the peer has a different {@code muster.cluster.name} or cluster id. */
     WRONG_CLUSTER(314, false),

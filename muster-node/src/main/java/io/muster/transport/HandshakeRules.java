@@ -1,6 +1,7 @@
 package io.muster.transport;
 
 import io.muster.config.ClientIds;
+import io.muster.wire.FormatNumber;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.Hello;
 import io.muster.wire.WireVersion;
@@ -29,6 +30,10 @@ final class HandshakeRules {
             boolean asMember = theirs.lane() == Hello.CONTROL || !theirs.info().equals(HandshakeInfo.NONE);
             return asMember ? new Refusal(DisconnectReason.BAD_HELLO, "a client cannot act as a member") : null;
         }
+        // A node of the previous release announces no number until it has opened its data. It only probes until then.
+        if (refusal == null && (theirs.lane() != Hello.PROBE || theirs.info().directoryId() != 0)) {
+            refusal = tooOld(me, theirs);
+        }
         if (refusal == null && theirs.lane() != Hello.PROBE && theirs.key() > me.key()) {
             return new Refusal(
                     DisconnectReason.WRONG_DIRECTION,
@@ -50,7 +55,19 @@ final class HandshakeRules {
         if (refusal == null && address.named() && !theirs.nodeId().equals(address.nodeId())) {
             return wrongNode(address.nodeId(), theirs.nodeId());
         }
-        return refusal;
+        // Any answer to a probe counts, so that a node without data never forms a second cluster beside an old one.
+        return refusal != null || theirs.lane() == Hello.PROBE ? refusal : tooOld(me, theirs);
+    }
+
+    private static @Nullable Refusal tooOld(LocalNode me, Hello theirs) {
+        return theirs.format() >= FormatNumber.PREVIOUS
+                ? null
+                : new Refusal(
+                        DisconnectReason.NO_COMMON_VERSION,
+                        "'" + theirs.nodeId() + "' runs a version of Muster that is too old for '" + me.nodeId()
+                                + "' (format " + theirs.format() + ", needed " + FormatNumber.PREVIOUS + "): first run "
+                                + FormatNumber.PREVIOUS_VERSION
+                                + " on all members, or stop all and upgrade them together");
     }
 
     private static Refusal wrongNode(String expected, String found) {

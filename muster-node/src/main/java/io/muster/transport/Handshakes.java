@@ -2,6 +2,7 @@ package io.muster.transport;
 
 import io.muster.config.ClientIds;
 import io.muster.tls.TlsFailure;
+import io.muster.wire.FormatNumber;
 import io.muster.wire.FrameException;
 import io.muster.wire.FrameKind;
 import io.muster.wire.Hello;
@@ -70,6 +71,7 @@ final class Handshakes {
                 timing.heartbeat().toMillis(),
                 timing.election().toMillis(),
                 me.schema(),
+                FormatNumber.CURRENT,
                 table.config.policy().info(expects.isEmpty() ? 0 : NodeKey.of(expects), theirs));
     }
 

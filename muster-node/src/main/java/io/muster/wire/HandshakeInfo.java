@@ -26,9 +26,9 @@ import java.util.Set;
  *     that has met one can tell whether the data is still the same
  * @param commands the numbers of the commands that its build can apply (see
  *     {@link io.muster.spi.CommandHandler#commands}); empty if not reported, as in the response to a probe
- * @param requests whether it accepts {@link DirectCall.Request}
+ * @param requests tells the previous release that it accepts {@link DirectCall.Request}
  * @param clockMillis its time of day, or 0 if it does not accept {@link DirectCall.Clock}
- * @param level the level of the entries that it can apply in any group; 0 if not reported
+ * @param level tells the previous release its {@link FormatNumber}; 0 if not reported
  * @param heapUnit its {@code HeapBudget.ownUnit}; 0 if it stores no state or does not report it
  * @param traits what it knows of its cluster's origin
  */
@@ -52,27 +52,6 @@ public record HandshakeInfo(
         int level,
         long heapUnit,
         ClusterTraits traits) {
-    /** The level from which a node applies a write that lets the table of idempotency keys grow beyond its weight. */
-    public static final int LEVEL_MANY_KEYS = 1;
-
-    /** The level from which a node applies a write that carries its group's secret for random values. */
-    public static final int LEVEL_SECRETS = 2;
-
-    /** The level from which a node applies a write that sets its group's log time back. */
-    public static final int LEVEL_TIME_SET_BACK = 3;
-
-    /** The level from which a node loads a snapshot that holds a shared record only once. */
-    public static final int LEVEL_SHARED_VALUES = 4;
-
-    /** The level from which a write can start work, and the base of a switch can omit idempotency keys. */
-    public static final int LEVEL_WORK = 5;
-
-    /**
-     * The level from which a node encodes a string with a lone surrogate and a locale without a tag, and saves a state
-     * with deeper and larger values than an argument may have.
-     */
-    public static final int LEVEL_ALL_VALUES = 6;
-
     /**
      * The maximum number of replicated command types that a node lists as supported in its handshake. The list must fit
      * in the handshake frame.

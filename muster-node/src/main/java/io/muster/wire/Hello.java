@@ -17,6 +17,7 @@ package io.muster.wire;
  * @param heartbeatMillis its heartbeat interval
  * @param electionMillis its election timeout
  * @param schema fingerprint of its commands, 0 if it has none to compare
+ * @param format its {@link FormatNumber}, or 0 if it announces none
  * @param info the description of its data directory and role
  */
 public record Hello(
@@ -34,6 +35,7 @@ public record Hello(
         long heartbeatMillis,
         long electionMillis,
         long schema,
+        int format,
         HandshakeInfo info) {
     /** The connection type code, sent in the handshake, of a connection for Raft messages. */
     public static final int CONTROL = 0;
@@ -88,6 +90,7 @@ public record Hello(
                 heartbeatMillis,
                 electionMillis,
                 schema,
+                format,
                 shown);
     }
 

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * <pre>
  * 0      4  5     7      12
  * |length|93|CC 01|CE crc| map {min, max, cluster (bin 16), name, node, key, inc, lane, to, maxFrame, maxEntry,
- *                                beat, election, schema, data, starts, at, leads, wish, knows, members,
+ *                                beat, election, schema, format, data, starts, at, leads, wish, knows, members,
  *                                voters, witness, yours, labels, lives, commands (bin, 4 bytes each),
  *                                requests, clock, level, heap, traits}
  * </pre>
@@ -56,7 +56,7 @@ public final class HelloCodec {
     private static byte[] map(Hello hello) {
         Packer packer = new Packer();
         boolean shown = !hello.info().equals(HandshakeInfo.NONE);
-        packer.map(shown ? 21 + more(hello.info()) : 14);
+        packer.map((shown ? 21 + more(hello.info()) : 14) + (hello.format() > 0 ? 1 : 0));
         put(packer, "min", hello.versionMin());
         put(packer, "max", hello.versionMax());
         packer.string("cluster");
@@ -75,6 +75,9 @@ public final class HelloCodec {
         put(packer, "beat", hello.heartbeatMillis());
         put(packer, "election", hello.electionMillis());
         put(packer, "schema", hello.schema());
+        if (hello.format() > 0) {
+            put(packer, "format", hello.format());
+        }
         if (shown) {
             put(packer, hello.info());
         }
@@ -223,6 +226,7 @@ public final class HelloCodec {
                         "clock",
                         "heap",
                         "traits",
+                        "format",
                         "level" -> fields.put(key, in.integer());
                 case "members", "labels" -> fields.put(key, list(in, in::string));
                 case "lives" -> fields.put(key, list(in, in::integer));
@@ -277,6 +281,9 @@ public final class HelloCodec {
                 (long) fields.getOrDefault("beat", 0L),
                 (long) fields.getOrDefault("election", 0L),
                 (long) fields.getOrDefault("schema", 0L),
+                // The previous release announces its number as the level, and only as a member that has opened its
+                // data.
+                count(fields, fields.containsKey("format") ? "format" : "level"),
                 info(fields));
     }
 
@@ -299,9 +306,13 @@ public final class HelloCodec {
                 (Set<Integer>) fields.getOrDefault("commands", Set.of()),
                 (long) fields.getOrDefault("requests", 0L) != 0,
                 (long) fields.getOrDefault("clock", 0L),
-                Math.clamp((long) fields.getOrDefault("level", 0L), 0, Integer.MAX_VALUE),
+                count(fields, "level"),
                 Math.max(0, (long) fields.getOrDefault("heap", 0L)),
                 ClusterTraits.of((long) fields.getOrDefault("traits", 0L)));
+    }
+
+    private static int count(Map<String, Object> fields, String key) {
+        return Math.clamp((long) fields.getOrDefault(key, 0L), 0, Integer.MAX_VALUE);
     }
 
     private static Object needed(Map<String, Object> fields, String key) {

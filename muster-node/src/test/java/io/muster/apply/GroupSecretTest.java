@@ -26,7 +26,12 @@ class GroupSecretTest {
     private static Journal seeded(long seed) {
         Journal journal = new Journal();
         journal.open(7);
-        journal.append(EntryKind.COMMAND, Envelope.stamp(Envelope.withSecret(envelope(1), new Random(seed)), 5));
+        // A secret without marks, as the first release with secrets has logged it.
+        byte[] secret = new byte[Envelope.SECRET_BYTES];
+        new Random(seed).nextBytes(secret);
+        byte[] logged = Envelope.withSecret(envelope(1), new Random(seed));
+        System.arraycopy(secret, 0, logged, logged.length - secret.length, secret.length);
+        journal.append(EntryKind.COMMAND, Envelope.stamp(logged, 5));
         return journal;
     }
 

@@ -3,17 +3,16 @@ package io.muster.apply;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandId;
 import io.muster.codec.Codecs;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.state.LiveState;
 import io.muster.codec.state.ObjectState;
 import io.muster.scope.ReplayScope;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.LinkedList;
 import java.util.List;
@@ -21,10 +20,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the values which released versions refuse are still refused wherever such a version takes part. */
+/** Tests that the values which released versions refuse are still refused in the entries of those versions. */
 class OldLimitsTest {
     /** Changes of a state, by the message with which released versions refuse to save the result. */
     private static final Map<String, Consumer<Bean>> CHANGES = Map.of(
@@ -60,9 +58,13 @@ class OldLimitsTest {
         return live;
     }
 
-    private static void saveForRollback(String group, UnaryOperator<byte[]> mark, LiveState live) {
+    private static void saveForRollback(String group, LiveState live, long... marks) {
+        ByteBuffer secret = ByteBuffer.allocate(Envelope.SECRET_BYTES);
+        secret.position(Envelope.SECRET_BYTES - marks.length * Long.BYTES)
+                .asLongBuffer()
+                .put(marks);
         ReplayScope outer = ReplayScope.swap(new EntryContext(1, 1, group, 0, 0, new CommandId(1, 1))
-                .keyedBy(new GroupSecret(1, mark.apply(new byte[Envelope.SECRET_BYTES])), 0));
+                .keyedBy(new GroupSecret(1, secret.array()), 0));
         try {
             LiveState.forRollback(List.of(live)).write(live, new Packer(OutputStream.nullOutputStream()));
         } finally {
@@ -76,28 +78,11 @@ class OldLimitsTest {
             LiveState live = changed(change);
             assertEquals(
                     message,
-                    assertThrows(NotEncodableException.class, () -> saveForRollback("g", Envelope::allowingWork, live))
+                    assertThrows(NotEncodableException.class, () -> saveForRollback("g", live, GroupSecret.WORK_MARK))
                             .getMessage());
-            saveForRollback("g", Envelope::allowingAllValues, live);
-            saveForRollback("muster-data", secret -> secret, live);
+            saveForRollback("g", live, GroupSecret.VALUES_MARK, GroupSecret.WORK_MARK);
+            saveForRollback("muster-data", live);
         });
-    }
-
-    @Test
-    void noSnapshotIsTakenThatAnOlderMemberCannotLoad() {
-        for (Consumer<Bean> change : CHANGES.values()) {
-            LiveState live = changed(change);
-            var writer = OlderReaders.writing(OlderReaders.Oldest.WITHOUT_ALL_VALUES, to -> live.write(new Packer(to)));
-            String message = assertThrows(
-                            NotEncodableException.class, () -> writer.write(OutputStream.nullOutputStream()))
-                    .getMessage();
-            assertTrue(message.endsWith("upgrade and start all members"), message);
-        }
-    }
-
-    @Test
-    void theNewMarkIncludesTheReleasedOne() {
-        assertTrue(GroupSecret.allowsWork(Envelope.allowingAllValues(new byte[Envelope.SECRET_BYTES])));
     }
 
     @Test

@@ -10,6 +10,7 @@ public final class Greeting {
     private long incarnation = 1;
     private int lane = Hello.CONTROL;
     private String expects = "";
+    private int format = FormatNumber.CURRENT;
     private long schema;
 
     private Greeting(String nodeId) {
@@ -56,6 +57,11 @@ public final class Greeting {
         return this;
     }
 
+    public Greeting format(int number) {
+        format = number;
+        return this;
+    }
+
     /** Returns the hello, to which {@link Hello#with} adds a {@link HandshakeInfo}. */
     public Hello hello() {
         return new Hello(
@@ -73,6 +79,7 @@ public final class Greeting {
                 300,
                 3000,
                 schema,
+                format,
                 HandshakeInfo.NONE);
     }
 }

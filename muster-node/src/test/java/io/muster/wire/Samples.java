@@ -37,6 +37,7 @@ public final class Samples {
             300,
             3000,
             -1,
+            0,
             HandshakeInfo.NONE);
 
     private Samples() {}
@@ -139,6 +140,7 @@ public final class Samples {
                 300,
                 3000,
                 -1,
+                0,
                 HandshakeInfo.NONE);
         return HelloCodec.encode(hello, FrameKind.HELLO).array();
     }

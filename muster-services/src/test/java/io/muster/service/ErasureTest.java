@@ -275,14 +275,19 @@ class ErasureTest {
     }
 
     @Test
-    void resultsStayWhileTheVersionOfAMemberIsUnknown() {
+    void anAbsentMemberKeepsOnlyItsOwnFiles() {
         start(4, false, Service.COLLECTIONS);
         storeAndDelete("n1", "forgotten");
         sim.ids().forEach(sim::crash);
         List.of("n1", "n2").forEach(sim::restart);
         sim.runFor(Duration.ofSeconds(8));
 
-        assertTrue(holder(erase(), "results of sessions").remedy().contains("'n3' may run an older version"));
+        assertEquals(
+                List.of("n3: all its files"),
+                erase().holders().stream()
+                        .filter(each -> each.failed())
+                        .map(each -> each.member() + ": " + each.what())
+                        .toList());
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.service.internal.EventPosition;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.StartReceiver;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardModule;
@@ -107,7 +106,6 @@ class ReturningGroupTest {
             var position = new EventPosition(0, services.node().glance(GROUP).commitIndex(), 0, 0);
             var shards = shardsOf(services).client(JournalState.PART);
             ShardId shard = shards.layout().of(ShardId.DEFAULT_GROUP).getFirst();
-            shards.raiseLevel(shard, Levels.WORK_FROM_WRITES);
             var untimed = JournalCommand.Requested.at(position, new UUID(0, 0), null, null);
             String channel = StartReceiver.channel(GROUP, "Mailer.send", "");
             return shards.call(shard, new JournalCommand.StartOnce(channel, 1, List.of(untimed)), shards.options());

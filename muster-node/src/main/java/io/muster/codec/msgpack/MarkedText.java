@@ -11,23 +11,12 @@ import org.jspecify.annotations.Nullable;
  *  content = ff "utf16" fe ff, then two bytes for each char, the high one first
  * </pre>
  *
- * <p>The mark is not UTF-8, so a node below {@code HandshakeInfo.LEVEL_ALL_VALUES} rejects the string instead of
- * misreading it. It is long, so that a leader can find it in a command that it does not decode.
+ * <p>The mark is not UTF-8, so no other string begins with it.
  */
 public final class MarkedText {
     private static final byte[] MARK = {(byte) 0xff, 'u', 't', 'f', '1', '6', (byte) 0xfe, (byte) 0xff};
 
     private MarkedText() {}
-
-    /** Returns whether encoded data may contain such a string. */
-    public static boolean mayBeIn(byte[] bytes) {
-        for (int at = 0; at < bytes.length; at++) {
-            if (bytes[at] == MARK[0] && hasMark(bytes, at, bytes.length - at)) {
-                return true;
-            }
-        }
-        return false;
-    }
 
     private static boolean hasMark(byte[] bytes, int from, int length) {
         return length >= MARK.length && Arrays.equals(bytes, from, from + MARK.length, MARK, 0, MARK.length);

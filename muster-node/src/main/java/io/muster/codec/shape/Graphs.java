@@ -6,10 +6,8 @@ import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Containers;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,12 +44,6 @@ public final class Graphs {
     /** Returns whether a shape contains a recursive type, which may consist of records only. */
     public static boolean isRecursive(Shape<?> shape) {
         return ShapeWalk.isRecursive(shape);
-    }
-
-    /** Returns whether encoded data may contain a graph. */
-    public static boolean mayBeIn(byte[] bytes) {
-        return IntStream.rangeClosed(0, bytes.length - HEADER.length)
-                .anyMatch(at -> Arrays.equals(bytes, at, at + HEADER.length, HEADER, 0, HEADER.length));
     }
 
     /** Writes a value as a tree if that is possible, and otherwise as a graph. */

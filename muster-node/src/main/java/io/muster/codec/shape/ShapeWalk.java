@@ -21,7 +21,7 @@ public final class ShapeWalk {
     }
 
     /**
-     * Returns whether a shape admits values that a node below {@code HandshakeInfo.LEVEL_ALL_VALUES} cannot hash: a
+     * Returns whether a shape admits values that a node below format 6 cannot hash: a
      * locale without a tag, a null key in an untyped map, and deep nesting. A subclass may hold any of them.
      */
     public static boolean exceedsOldDigests(Shape<?> shape) {

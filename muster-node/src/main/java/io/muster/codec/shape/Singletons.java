@@ -30,7 +30,7 @@ final class Singletons {
 
     /**
      * Returns a decoded key, or a copy if it is a singleton that {@code keys} already contains. A version below
-     * {@code HandshakeInfo.LEVEL_SECRETS} may have decoded a separate copy for each write, so its snapshots may hold
+     * format 2 may have decoded a separate copy for each write, so its snapshots may hold
      * several copies as distinct keys.
      */
     @SuppressWarnings("ReferenceEquality") // identity is what defines a singleton

@@ -24,7 +24,6 @@ public final class Subclasses {
     private final @Nullable ClassLoader loader;
     private final Map<Class<?>, Shape<Object>> known = new HashMap<>();
     private final Map<Class<?>, Optional<Shape<?>>> shown = new HashMap<>();
-    private volatile boolean restored;
 
     /**
      * Creates an instance that finds classes through {@code loader}. {@code source} supplies a cache that nothing else
@@ -106,18 +105,12 @@ public final class Subclasses {
                     + " class, and replace its"
                     + " instances with @Migrate before you remove or rename it");
         }
-        restored = true;
         return shape(type, false);
     }
 
     /** Returns the subclasses that a snapshot has stored or restored. */
     public synchronized Set<Class<?>> stored() {
         return Set.copyOf(known.keySet());
-    }
-
-    /** Returns whether a subclass instance was read from a snapshot, which shows that all members could restore one. */
-    public boolean wereRestored() {
-        return restored;
     }
 
     /**

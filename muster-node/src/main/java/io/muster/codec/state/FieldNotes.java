@@ -1,7 +1,6 @@
 package io.muster.codec.state;
 
 import io.muster.codec.StateFindings;
-import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.shape.ArrayShape;
 import io.muster.codec.shape.AtomicShape;
 import io.muster.codec.shape.CollectionShape;
@@ -125,14 +124,6 @@ final class FieldNotes {
 
     /** Returns the shape of a value's subclass, or {@code declared} if the state is saved to undo a write. */
     Shape<Object> subclass(Shape<Object> declared, Object value, boolean undoes) {
-        String older = StateFindings.olderMember();
-        if (older != null && !state.subclasses().wereRestored()) {
-            throw new NotEncodableException(
-                    "",
-                    "an instance of the subclass " + value.getClass().getName() + ", which member " + older
-                            + " may not be able to restore",
-                    "Start that member with this version of Muster, or remove it");
-        }
         return undoes ? declared : state.subclasses().of(value.getClass());
     }
 

@@ -2,7 +2,6 @@ package io.muster.codec.state;
 
 import io.muster.codec.StateFindings;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.shape.ContainerForms;
 import io.muster.codec.shape.GraphShape;
@@ -46,7 +45,6 @@ final class StateSurvey implements LiveState.Survey {
 
     private final Purpose purpose;
     private final Wrappers wrappers = new Wrappers();
-    private final boolean omitting;
     private final IdentityHashMap<Object, Identity> identities;
     private final IdentityHashMap<LiveState, List<FieldWalk>> walks = new IdentityHashMap<>();
     private final RecordTrials trials = new RecordTrials();
@@ -81,11 +79,6 @@ final class StateSurvey implements LiveState.Survey {
     }
 
     private StateSurvey(Purpose purpose, Collection<LiveState> states) {
-        this(purpose, states, mayOmit());
-    }
-
-    private StateSurvey(Purpose purpose, Collection<LiveState> states, boolean omitting) {
-        this.omitting = omitting;
         this.purpose = purpose;
         this.identities = new IdentityHashMap<>(
                 purpose == Purpose.INSPECTION
@@ -126,9 +119,8 @@ final class StateSurvey implements LiveState.Survey {
      * fields of each state.
      */
     static Supplier<StateSurvey> ofCopies(List<LiveState> states, Function<LiveState, List<StateCopy.Field>> copies) {
-        boolean omitting = mayOmit();
         return () -> {
-            StateSurvey survey = new StateSurvey(Purpose.SNAPSHOT, states, omitting);
+            StateSurvey survey = new StateSurvey(Purpose.SNAPSHOT, states);
             for (LiveState state : states) {
                 survey.add(state, Set.of(), walk -> copies.apply(state)
                         .get(walk.index)
@@ -136,10 +128,6 @@ final class StateSurvey implements LiveState.Survey {
             }
             return survey;
         };
-    }
-
-    private static boolean mayOmit() {
-        return !OlderReaders.exist() && StateFindings.olderMember() == null;
     }
 
     private StateSurvey add(Collection<LiveState> states) {
@@ -259,8 +247,7 @@ final class StateSurvey implements LiveState.Survey {
         }
 
         private NotEncodableException withStateAdvice(NotEncodableException e) {
-            // Beside an older member, the limit may be that of the member, which the advice then says.
-            return e.isTooDeep() && !OlderReaders.limitValues()
+            return e.isTooDeep()
                     ? new NotEncodableException(
                             field.id(),
                             e.reason() + ", through " + firstSteps(e.path()),
@@ -378,7 +365,7 @@ final class StateSurvey implements LiveState.Survey {
 
         /** Notes a further reference to an object without its content, if the repeats have reached their limit. */
         private boolean omits(Shape<?> shape, Identity known, List<String> wrapped, boolean required) {
-            if (repeatsLeft >= 0 || required || !omitting || !shape.equals(known.decodedAs)) {
+            if (repeatsLeft >= 0 || required || !shape.equals(known.decodedAs)) {
                 return false;
             }
             known.id = known.id == 0 ? ++ids : known.id;

@@ -11,7 +11,7 @@ import java.lang.annotation.Target;
  * component.
  *
  * <p>A node that lacks its {@link #level} discards an added component, and halts when it reads an added subclass. Write
- * either only once the cluster has reached that level.
+ * either only if that level is within the floor, or the group has reached it.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.TYPE})

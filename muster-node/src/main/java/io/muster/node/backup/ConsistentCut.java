@@ -2,7 +2,6 @@ package io.muster.node.backup;
 
 import io.muster.node.state.Capture;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -34,10 +33,9 @@ final class ConsistentCut {
      * written.
      *
      * @param pause how long writes may pause
-     * @param outdated receives the ids of the members whose release is too old to pause writes
      * @throws BackupCall.RetryException if the commit indexes were still changing at the end of the pause
      */
-    void capture(RemoteSnapshots members, long attempt, Duration pause, Collection<String> outdated) {
+    void capture(RemoteSnapshots members, long attempt, Duration pause) {
         // Everything that can take long comes before the pause.
         await(forAll(GroupSnapshot::prepare), call.now() + call.remaining().toNanos());
         if (groups.size() == 1) {
@@ -45,13 +43,13 @@ final class ConsistentCut {
             return;
         }
         long end = call.now() + pause.toNanos();
-        members.pause(attempt, pause, outdated);
+        members.pause(attempt, pause);
         try {
             var indexes = stableIndexes(() -> commitIndexes(pause, end), () -> end - call.now() <= 0)
                     .iterator();
             await(forAll(group -> group.capture(indexes.next())), end);
         } finally {
-            members.pause(attempt, Duration.ZERO, outdated);
+            members.pause(attempt, Duration.ZERO);
         }
     }
 

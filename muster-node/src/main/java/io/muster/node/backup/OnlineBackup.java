@@ -24,8 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * One call that saves a {@link ConsistentCut} of all groups and streams it as a backup, on the caller's thread.
@@ -36,17 +34,10 @@ import java.util.concurrent.ConcurrentSkipListSet;
 public final class OnlineBackup {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
 
-    /**
-     * The maximum number of attempts at a backup while some members do not serve {@link BackupRequest#TOPIC}. Such
-     * members cannot pause writes, which a backup may need in order to capture all groups consistently.
-     */
-    private static final int ATTEMPTS_WITH_OUTDATED = 3;
-
     private final BackupCall call;
     private final NodeComponents parts;
     private final RemoteSnapshots remote;
     private final List<GroupSnapshot> snapshots = new ArrayList<>();
-    private final Set<String> outdated = new ConcurrentSkipListSet<>();
 
     public OnlineBackup(BackupCall call, RemoteSnapshots remote) {
         this.call = call;
@@ -109,7 +100,7 @@ public final class OnlineBackup {
 
     private Map<Backup.Part, GroupSnapshot> captureAll() {
         Duration pause = FIRST_PAUSE;
-        for (int attempts = 1; ; attempts++) {
+        while (true) {
             String reason;
             try {
                 return attempt(pause);
@@ -119,13 +110,6 @@ public final class OnlineBackup {
                 reason = "groups were still being deleted or moved";
             }
             release();
-            if (attempts >= ATTEMPTS_WITH_OUTDATED && !outdated.isEmpty()) {
-                throw new BackupException(
-                        BackupException.Reason.REFUSED,
-                        "the nodes " + outdated + " run an older version, which cannot take part in a consistent"
-                                + " backup: finish the rolling restart, or call one of these nodes",
-                        null);
-            }
             // Waits longer than writes were paused. The delay is random so that concurrent backups do not collide
             // again.
             long resume = call.now() + parts.environment().random().nextLong(pause.toNanos(), 3 * pause.toNanos());
@@ -145,7 +129,7 @@ public final class OnlineBackup {
         for (LocalGroup group : groups) {
             snapshots.add(snapshotOf(group, attempt));
         }
-        new ConsistentCut(call, snapshots).capture(remote, attempt, pause, outdated);
+        new ConsistentCut(call, snapshots).capture(remote, attempt, pause);
         Map<Backup.Part, GroupSnapshot> saved = awaitAll();
         if (catalog != null && version(catalog) != version) {
             throw new BackupCall.RetryException("groups were still being created or deleted");
@@ -158,11 +142,9 @@ public final class OnlineBackup {
             String replica = parts.releases()
                     .commands(group.handle().name(), call.remaining())
                     .snapshotSource();
-            return remote.on(replica, call, attempt, group, outdated);
+            return remote.on(replica, call, attempt, group);
         }
-        return group.handle().isLocal()
-                ? new LocalSnapshot(call, group)
-                : remote.onLeader(call, attempt, group, outdated);
+        return group.handle().isLocal() ? new LocalSnapshot(call, group) : remote.onLeader(call, attempt, group);
     }
 
     /**

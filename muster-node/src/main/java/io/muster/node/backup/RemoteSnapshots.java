@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -46,28 +45,19 @@ public final class RemoteSnapshots {
     /**
      * Asks all members to pause writes for {@code length} during a backup, or to resume writes if it is zero. Does not
      * wait for replies.
-     *
-     * @param outdated a thread-safe collection that receives the members whose Muster version is too old to pause
-     *     writes
      */
-    void pause(long attempt, Duration length, Collection<String> outdated) {
+    void pause(long attempt, Duration length) {
         pauses.set(attempt, length);
         BackupRequest request = new BackupRequest(BackupRequest.PAUSE, attempt, 0, length.toMillis());
         for (MemberInfo member : parts.context().knownMembers().members().values()) {
             if (!member.id().equals(parts.config().node().id())) {
-                var unused = send(member.id(), request, WritePauses.LONGEST, outdated);
+                var unused = send(member.id(), request, WritePauses.LONGEST);
             }
         }
     }
 
-    private CompletableFuture<byte[]> send(
-            String node, BackupRequest request, Duration timeout, Collection<String> outdated) {
-        return SystemThreads.asSystem(() -> requests.send(node, BackupRequest.TOPIC, request.encode(), timeout))
-                .whenComplete((answer, failure) -> {
-                    if (failure != null && hasReason(failure, RequestException.Reason.NOT_SERVED)) {
-                        outdated.add(node);
-                    }
-                });
+    private CompletableFuture<byte[]> send(String node, BackupRequest request, Duration timeout) {
+        return SystemThreads.asSystem(() -> requests.send(node, BackupRequest.TOPIC, request.encode(), timeout));
     }
 
     private static boolean hasReason(Throwable failure, RequestException.Reason reason) {
@@ -76,19 +66,19 @@ public final class RemoteSnapshots {
     }
 
     /** Returns a handle for taking and reading a snapshot on the leader of a shard that has no replica on this node. */
-    GroupSnapshot onLeader(BackupCall call, long attempt, LocalGroup shard, Collection<String> outdated) {
+    GroupSnapshot onLeader(BackupCall call, long attempt, LocalGroup shard) {
         String leader = parts.context()
                 .knownMembers()
                 .nameOf(shard.driver().placement().report().leader());
         if (leader == null) {
             throw new BackupCall.RetryException(shard.handle().name() + " had no known leader");
         }
-        return on(leader, call, attempt, shard, outdated);
+        return on(leader, call, attempt, shard);
     }
 
     /** Returns a handle for taking and reading a snapshot of a group on another node. */
-    GroupSnapshot on(String node, BackupCall call, long attempt, LocalGroup group, Collection<String> outdated) {
-        return new RemoteSnapshot(call, node, attempt, group, outdated);
+    GroupSnapshot on(String node, BackupCall call, long attempt, LocalGroup group) {
+        return new RemoteSnapshot(call, node, attempt, group);
     }
 
     /** A shard's snapshot that another node takes and keeps open, so that this node can read it into a backup. */
@@ -97,21 +87,19 @@ public final class RemoteSnapshots {
         private final String node;
         private final long attempt;
         private final LocalGroup shard;
-        private final Collection<String> outdated;
         private @Nullable CompletableFuture<byte[]> prepared;
         private @Nullable CompletableFuture<byte[]> described;
 
-        RemoteSnapshot(BackupCall call, String node, long attempt, LocalGroup shard, Collection<String> outdated) {
+        RemoteSnapshot(BackupCall call, String node, long attempt, LocalGroup shard) {
             this.call = call;
             this.node = node;
             this.attempt = attempt;
             this.shard = shard;
-            this.outdated = outdated;
         }
 
         private CompletableFuture<byte[]> ask(byte operation, long number, Duration timeout) {
             return send(
-                    node, new BackupRequest(operation, attempt, shard.driver().id(), number), timeout, outdated);
+                    node, new BackupRequest(operation, attempt, shard.driver().id(), number), timeout);
         }
 
         @Override

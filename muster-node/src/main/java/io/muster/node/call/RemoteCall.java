@@ -17,6 +17,9 @@ public record RemoteCall(long peer, long token) implements Waiter {
     /** The token of a call whose sender needs no answer. */
     private static final long UNANSWERED = Long.MIN_VALUE + 1;
 
+    /** Stands for the caller of an entry that the leader adds by itself. */
+    public static final RemoteCall NONE = new RemoteCall(0, UNANSWERED);
+
     /** Creates the proposal of a SESSION entry whose sender watches the log instead of waiting for an answer. */
     public static Call.Propose unanswered(int group, byte[] envelope) {
         return new Call.Propose(group, UNANSWERED, 0, EntryKind.SESSION.code(), Payload.wrap(envelope));

@@ -2,8 +2,6 @@ package io.muster.node.divergence;
 
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
-import java.io.IOException;
-import java.io.OutputStream;
 
 /** The state of one replica, as the divergence checks use it. */
 public interface ComparedState {
@@ -26,9 +24,6 @@ public interface ComparedState {
      * Returns the index of the last applied entry. The value is exact even while a batch of entries is being applied.
      */
     long lastIndex();
-
-    /** Serializes the replica's state machine to {@code out}, in the same format as a snapshot. */
-    void save(OutputStream out) throws IOException;
 
     /** Returns whether a member is known to be on standby, so that it applies no commands. Thread-safe. */
     default boolean isOnStandby(long member) {

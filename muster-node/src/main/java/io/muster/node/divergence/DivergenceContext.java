@@ -34,7 +34,6 @@ public record DivergenceContext(
         @Nullable DiscardedValues discarded,
         Executor background) {
     private static final int CHUNK_BYTES_MAX = 256 << 10;
-    private static final long TRANSFER_BYTES_MAX = 1 << 30;
 
     void send(long peer, PeerMessage message) {
         sender.accept(peer, message.encode());
@@ -46,13 +45,5 @@ public record DivergenceContext(
 
     int chunkBytes() {
         return Math.min(CHUNK_BYTES_MAX, config.limits().frameSize() / 2);
-    }
-
-    /**
-     * Returns the maximum size in bytes of a state that is copied from a peer to repair a diverged replica. The size is
-     * limited because both nodes hold the encoded state in memory.
-     */
-    static long transferBytesMax() {
-        return Math.min(TRANSFER_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8);
     }
 }

@@ -46,7 +46,6 @@ public final class DivergenceDetector extends Comparison {
     private final ComparedState state;
     private final long release;
     private final CheckpointHistory history;
-    private final StateDonor donor;
     private final long build;
     private final Rollout rollout;
     private final Dispute dispute;
@@ -55,7 +54,6 @@ public final class DivergenceDetector extends Comparison {
     private final Majorities majorities;
     private final ComparisonRounds rounds;
     private final long self;
-    private final CurrentMembers current;
     private final List<CheckpointHistory.Own> unpublished = new ArrayList<>();
 
     private Payload encodedMembers = Payload.EMPTY;
@@ -82,8 +80,6 @@ public final class DivergenceDetector extends Comparison {
         this.replay = new ReplayCheck(context, history);
         this.majorities = new Majorities(dispute, this::members);
         this.rounds = new ComparisonRounds(build != 0, context.now());
-        this.current = new CurrentMembers(self);
-        this.donor = new StateDonor(context, state, current);
     }
 
     /** Describes how this replica differs from its peers, or returns null if it does not. Thread-safe. */
@@ -165,10 +161,6 @@ public final class DivergenceDetector extends Comparison {
 
     public SnapshotWarnings snapshots() {
         return history.snapshots();
-    }
-
-    public CurrentMembers currentMembers() {
-        return current;
     }
 
     /** Returns the record of stored values that this build has left out, or null if the group has none. */
@@ -335,11 +327,6 @@ public final class DivergenceDetector extends Comparison {
         }
         switch (PeerMessage.decode(payload)) {
             case PeerMessage.Report report -> onReport(peer, report);
-            case PeerMessage.Ask ask -> {
-                if (!isDisputed() && ask.release() == release && members().member(peer) != null) {
-                    donor.onAsk(peer, ask);
-                }
-            }
             case PeerMessage.Notice notice -> {
                 rounds.onNotice(notice.urgent(), context.now());
                 updateRounds();
@@ -372,7 +359,6 @@ public final class DivergenceDetector extends Comparison {
             history.hurry();
         }
         history.pace(groups, difference != null || isDisputed() || rollout.awaitsComparison());
-        donor.tick(context.now());
         history.inspectIfDue();
         publish(history.takeFinished());
         if (repair == null && lastTicked == state.lastIndex() && hasPeers() && history.isIdleDigestDue()) {

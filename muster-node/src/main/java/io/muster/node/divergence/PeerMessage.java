@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A message between the divergence checks of two replicas.
  *
  * <p>It is a MessagePack array that starts with its kind. It travels as a reply with {@link #TOKEN}, which no call
- * uses, so a release without these checks ignores it.
+ * uses. The kinds 2 and 3 are retired.
  */
 public sealed interface PeerMessage {
     /**
@@ -37,19 +37,6 @@ public sealed interface PeerMessage {
             this(release, checkpoint, 0, List.of());
         }
     }
-
-    /**
-     * The request of a version without {@code StandingExchange} for one chunk of a healthy peer's serialized state. The
-     * state must include at least the entries up to log index {@code least}. A request with offset 0 starts a new
-     * transfer.
-     */
-    record Ask(long release, long transfer, long least, int offset) implements PeerMessage {}
-
-    /**
-     * A message with one piece of a healthy replica's serialized state, sent to repair a replica that has diverged. The
-     * state is that at log index {@code index} and has {@code total} bytes. This piece starts at {@code offset}.
-     */
-    record Chunk(long transfer, long index, int total, int offset, Payload bytes) implements PeerMessage {}
 
     /** The announcement that the next {@link Marker} belongs to a round; see {@link ComparisonRounds}. */
     record Notice(boolean urgent) implements PeerMessage {}
@@ -77,17 +64,9 @@ public sealed interface PeerMessage {
                     writes.forEach(out::string);
                 }
             }
-            case Ask ask -> {
-                write(out, 2, ask.release, ask.transfer, ask.least, ask.offset);
-                out.binary(new byte[0]);
-            }
             case Notice notice -> {
                 write(out, 4, notice.urgent ? 1 : 0);
                 out.binary(new byte[0]);
-            }
-            case Chunk chunk -> {
-                write(out, 3, chunk.transfer, chunk.index, chunk.total, chunk.offset);
-                out.binary(chunk.bytes.toArray());
             }
         }
         return Payload.wrap(out.toByteArray());
@@ -101,7 +80,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Decodes a message that a peer has sent to compare or repair the replicas' states. Returns null if the bytes are
+     * Decodes a message that a peer has sent to compare the replicas' states. Returns null if the bytes are
      * malformed or hold a kind of message that this Muster version does not know.
      */
     static @Nullable PeerMessage decode(Payload payload) {
@@ -110,7 +89,6 @@ public sealed interface PeerMessage {
             in.array();
             return switch (in.integer(0, Integer.MAX_VALUE)) {
                 case 1 -> report(in);
-                case 2 -> new Ask(in.integer(), in.integer(), in.integer(), size(in));
 
                 case 4 -> new Notice(in.integer() != 0);
                 default -> null;
@@ -118,10 +96,6 @@ public sealed interface PeerMessage {
         } catch (MalformedValueException e) {
             return null;
         }
-    }
-
-    private static int size(Unpacker in) {
-        return in.integer(0, Integer.MAX_VALUE);
     }
 
     private static Report report(Unpacker in) {

@@ -1,7 +1,6 @@
 package io.muster.node.loop;
 
 import io.muster.apply.NodeClock;
-import io.muster.apply.UpgradedHandler;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.call.WriteGate;
@@ -11,16 +10,12 @@ import io.muster.node.peer.NodePorts;
 import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.threads.NodeEnvironment;
-import io.muster.node.write.BulkCompatibility;
 import io.muster.node.write.CommandCompatibility;
 import io.muster.node.write.KeyAdmission;
 import io.muster.node.write.MemberSchemas;
 import io.muster.node.write.SecretRenewal;
 import io.muster.node.write.SessionOpener;
-import io.muster.raft.Membership;
-import io.muster.wire.HandshakeInfo;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The dependencies that one group's components share. */
@@ -36,13 +31,11 @@ public record GroupContext(
      * Creates this group's {@code CommandCompatibility}, which refuses a command if some member runs a software version
      * that cannot apply it.
      */
-    CommandCompatibility compatibility(
-            Supplier<Membership> members, LongSupplier term, @Nullable MemberSchemas schemas) {
+    CommandCompatibility compatibility(LongSupplier term, @Nullable MemberSchemas schemas) {
         ApplyGate applyGate = state.gate();
         return new CommandCompatibility(
                         node,
                         state.handler(),
-                        new BulkCompatibility(node, members, state::hasAppliedBulk),
                         state instanceof WriteGate gate ? gate : WriteGate.OPEN,
                         schemas,
                         applyGate == null ? null : applyGate.repeats(),
@@ -56,8 +49,7 @@ public record GroupContext(
                                                 .clock()
                                                 .millis(),
                                         state.state().logMillis()),
-                                () -> state.term() >= term.getAsLong(),
-                                () -> node.peerAdmission().memberBelow(HandshakeInfo.LEVEL_MANY_KEYS)))
+                                () -> state.term() >= term.getAsLong()))
                 .caughtUpWhen(() -> state.term() >= term.getAsLong())
                 .rollingOutWhen(() -> {
                     DivergenceDetector detector = state.detector();
@@ -67,14 +59,10 @@ public record GroupContext(
                         isService()
                                 ? null
                                 : new SecretRenewal(
-                                        node,
-                                        environment,
-                                        () -> state.state().secretTerm(),
+                                        state::state,
                                         term,
-                                        members,
-                                        () -> state.state().allowsWork(),
-                                        () -> state.state().allowsAllValues(),
-                                        () -> state.term() >= term.getAsLong()));
+                                        environment.random(),
+                                        node.config().limits().commandSize()));
     }
 
     /** Returns the time with which a leader stamps an entry. */
@@ -92,19 +80,10 @@ public record GroupContext(
         }
     }
 
-    /** Tells the other groups if this group's state shows that all members read all values. */
-    void shareUpgrade() {
-        if (state.state().allowsAllValues()
-                || (state.handler() instanceof UpgradedHandler service && service.allowsAllValues())) {
-            node.peerAdmission().peerRegistry().onAllValuesStored();
-        }
-    }
-
     /** Returns whether the next write sets the group's log time back to the clock, as an operator has asked. */
     boolean setsTimeBack(GroupTimes groupTimes) {
         return groupTimes.maySetBack(name, state.state().logMillis())
-                && Math.abs(node.peerAdmission().clockGuard().skewMillis()) < NodeClock.WRONG_MILLIS
-                && node.peerAdmission().memberBelow(HandshakeInfo.LEVEL_TIME_SET_BACK) == null;
+                && Math.abs(node.peerAdmission().clockGuard().skewMillis()) < NodeClock.WRONG_MILLIS;
     }
 
     boolean isService() {

@@ -116,7 +116,7 @@ public final class GroupDriver {
         this.voids = new VoidProposer(this, sent, groupContext.node().self());
         this.timeOf = outlets::timeOf;
 
-        this.proposals = new ProposalBatcher(this::stamp, this::step);
+        this.proposals = new ProposalBatcher(this::stamp, this::precedent, this::step);
         this.queue = new WriteQueue(groupContext.node(), groupContext.state(), proposals::waiting);
         this.coordinator = new MembershipCoordinator(
                 groupContext.id(), groupContext.node(), this::step, this::status, proposals::batched, start.seed());
@@ -216,7 +216,6 @@ public final class GroupDriver {
     /** Tells the peers if this node's standing has changed, and gives up leadership if the standing requires it. */
     public void checkStanding() {
         groupContext.followLogTime(groupTimes);
-        groupContext.shareUpgrade();
         stateTraffic.checkStanding();
     }
 
@@ -290,6 +289,10 @@ public final class GroupDriver {
         begin();
         changed = true;
         steps.take(input, outlets.tick());
+    }
+
+    private byte @Nullable [] precedent(byte[] envelope) {
+        return versions.precedent(envelope);
     }
 
     private Payload stamp(EntryKind kind, byte[] envelope) {

@@ -20,9 +20,8 @@ import java.util.function.Supplier;
  * Sends this node's {@link ReplicaStanding} to the members and clients of one group, and records their standings. A
  * leader that does not serve the group transfers leadership to a member that does.
  *
- * <p>The message is a reply with {@link #TOKEN}, which versions without this exchange ignore. Every node that announces
- * a handshake level has the exchange. The message holds the names of the standing's kind and verdict, the exact kind,
- * whether the member cannot catch up, and its release. A peer that reads only the first two knows {@code BLOCKED} and
+ * <p>The message is a reply with {@link #TOKEN}. It holds the names of the standing's kind and verdict, the exact kind,
+ * whether the member cannot catch up, and its release. Old clients read only the first two, and know {@code BLOCKED} and
  * {@code STALLED} as {@code STOPPED}. A healthy group sends no such messages.
  */
 @ConfinedTo("loop")

@@ -1,13 +1,10 @@
 package io.muster.node.loop;
 
-import io.muster.apply.ReplicatedState;
-import io.muster.codec.msgpack.OlderReaders.Oldest;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.divergence.PeerMessage;
 import io.muster.node.membership.LeaderPlacement;
-import io.muster.node.peer.PeerRegistry;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ApplyTask;
@@ -19,7 +16,6 @@ import io.muster.raft.Payload;
 import io.muster.raft.Status;
 import io.muster.release.ApplicationBuild;
 import io.muster.wire.Call;
-import io.muster.wire.HandshakeInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -47,7 +43,6 @@ final class StateTraffic {
         this.group = group;
         this.outlets = outlets;
         this.status = status;
-        group.state().findOldestReaderWith(members -> oldestReader(group, Membership.decode(members)));
         ApplicationBuild build = group.state().detector() != null
                 ? ApplicationBuild.of(group.state().handler())
                 : null;
@@ -57,7 +52,7 @@ final class StateTraffic {
 
     /** Creates the component that checks whether the builds of all members can apply a write. */
     CommandCompatibility compatibility() {
-        return group.compatibility(this::members, () -> status.get().term(), schemas);
+        return group.compatibility(() -> status.get().term(), schemas);
     }
 
     private Membership members() {
@@ -78,8 +73,6 @@ final class StateTraffic {
             }
         } else if (reply.token() == MemberSchemas.TOKEN && schemas != null) {
             schemas.onSchema(peer, reply.payload());
-            // A peer that sends a schema can also restore subclasses from snapshots. A version that sends none cannot.
-            markCurrent(peer);
         } else if (reply.token() == StandingExchange.TOKEN) {
             standings.onReport(peer, reply.payload());
         } else {
@@ -91,13 +84,6 @@ final class StateTraffic {
     void checkStanding() {
         standings.check();
         waiting.removeIf(each -> answer(each.peer, each.ask));
-    }
-
-    private void markCurrent(long peer) {
-        DivergenceDetector detector = group.state().detector();
-        if (detector != null) {
-            detector.currentMembers().add(peer, members());
-        }
     }
 
     void onConnected(long peer) {
@@ -175,20 +161,5 @@ final class StateTraffic {
                         group.state().isWitness()
                                 ? new SnapshotTask.Head(group.id(), fetch.mark())
                                 : SnapshotTask.Offered.of(fetch, group.id(), group.node()));
-    }
-
-    private static Oldest oldestReader(GroupContext group, Membership members) {
-        PeerRegistry peers = group.node().peerAdmission().peerRegistry();
-        ReplicatedState state = group.state().state();
-        if (group.isService()) {
-            // Its state has no shared objects, and only the strings that its leader has admitted.
-            return Oldest.CURRENT;
-        }
-        if (peers.hasMemberBelow(HandshakeInfo.LEVEL_SHARED_VALUES, members, state.allowsWork())) {
-            return Oldest.WITHOUT_SHARED_VALUES;
-        }
-        return peers.hasMemberBelow(HandshakeInfo.LEVEL_ALL_VALUES, members, state.allowsAllValues())
-                ? Oldest.WITHOUT_ALL_VALUES
-                : Oldest.CURRENT;
     }
 }

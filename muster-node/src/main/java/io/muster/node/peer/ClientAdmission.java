@@ -45,7 +45,7 @@ public final class ClientAdmission implements HandshakePolicy {
             return new Refusal(DisconnectReason.WRONG_CLUSTER, text);
         }
         cluster = theirs.cluster();
-        members.peerRegistry().onHandshake(theirs.key(), theirs.info());
+        members.peerRegistry().onHandshake(theirs.key(), theirs.format(), theirs.info());
         return null;
     }
 
@@ -71,8 +71,8 @@ public final class ClientAdmission implements HandshakePolicy {
             onRefusal(
                     address,
                     DisconnectReason.UNKNOWN_MEMBER,
-                    "node '" + who.nodeId() + "' accepts no clients: it has not joined a cluster yet, or runs a release"
-                            + " of Muster without clients");
+                    "node '" + who.nodeId()
+                            + "' accepts no clients: it has not joined a cluster yet, or its Muster is too old");
         }
     }
 

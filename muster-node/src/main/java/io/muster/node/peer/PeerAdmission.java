@@ -13,6 +13,7 @@ import io.muster.raft.Status;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.HandshakePolicy;
 import io.muster.transport.PeerAddress;
+import io.muster.wire.FormatNumber;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.Hello;
 import io.muster.wire.NodeKey;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +121,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 isProbeReply ? Set.of() : peerRegistry.commands(),
                 !isProbeReply,
                 isProbeReply ? 0 : clockGuard.reported(),
-                HandshakeInfo.LEVEL_ALL_VALUES,
+                FormatNumber.PREVIOUS,
                 isProbeReply ? 0 : peerRegistry.heap().ownUnit(),
                 own.traits());
     }
@@ -200,7 +200,7 @@ public final class PeerAdmission implements HandshakePolicy {
         Refusal refusal = decide(theirs, present);
         if (refusal == null || refusal.reason() == DisconnectReason.OTHER_DATA) {
             // Other rejected peers are not recorded, because they may merely share a member's id.
-            peerRegistry.onHandshake(theirs.key(), theirs.info());
+            peerRegistry.onHandshake(theirs.key(), theirs.format(), theirs.info());
         }
         if (refusal == null) {
             clockGuard.note(theirs.key(), theirs.info().clockMillis());
@@ -325,12 +325,15 @@ public final class PeerAdmission implements HandshakePolicy {
     }
 
     /**
-     * Returns the id of a member with state that has not reported at least {@code level} in its handshake, or null.
-     * Checks the members of all groups, because a shard can move.
+     * Returns the id of a member that has not announced {@link FormatNumber#CURRENT} since this node started, or null.
+     * Only then may this node use a feature that the previous release lacks. The members of all groups count, because
+     * a shard can move.
      */
-    public @Nullable String memberBelow(int level) {
+    public @Nullable String olderMember() {
         return logs.groups().get().stream()
-                .flatMap(group -> Stream.ofNullable(peerRegistry.memberBelow(level, group.membership())))
+                .flatMap(group -> group.membership().members().stream())
+                .filter(member -> member.key() != self && peerRegistry.format(member.key()) < FormatNumber.CURRENT)
+                .map(member -> MemberInfo.of(member).id())
                 .findFirst()
                 .orElse(null);
     }

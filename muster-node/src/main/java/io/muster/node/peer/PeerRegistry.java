@@ -4,12 +4,11 @@ import io.muster.MusterConfig;
 import io.muster.Requests;
 import io.muster.config.HeapBudget;
 import io.muster.config.StorageKeys;
-import io.muster.inspect.PeerRecord;
-import io.muster.raft.Membership;
 import io.muster.status.CopyPause;
 import io.muster.wire.ClusterTraits;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +32,7 @@ public final class PeerRegistry {
      * What this node has learned about one peer from handshakes.
      *
      * @param handshake its latest handshake, null if there was none
+     * @param format the format number in that handshake
      * @param lacking the ids of the commands that this node knows and the peer cannot apply; null if both run the same
      *     release
      * @param metadataVersion the version of this node's metadata in which the peer's data directory was last stored
@@ -41,10 +41,11 @@ public final class PeerRegistry {
      */
     private record Peer(
             @Nullable HandshakeInfo handshake,
+            int format,
             @Nullable Set<Integer> lacking,
             long metadataVersion,
             NodeMetadata.@Nullable PeerIdentity readmitted) {
-        static final Peer UNKNOWN = new Peer(null, null, 0, null);
+        static final Peer UNKNOWN = new Peer(null, 0, null, 0, null);
     }
 
     private final MusterConfig config;
@@ -57,7 +58,6 @@ public final class PeerRegistry {
     private final MemberLabels labels;
     // Whether any peer runs a release with different commands. Cached, because every write checks it.
     private volatile boolean mixed;
-    private volatile boolean allValuesStored;
     private boolean anyAhead;
     private long version;
     private HeapBudget heap;
@@ -96,7 +96,7 @@ public final class PeerRegistry {
      * Keeps in memory what a peer has reported in its latest handshake, including its labels. Also determines which of
      * this node's command types the peer cannot apply.
      */
-    public void onHandshake(long key, HandshakeInfo handshake) {
+    public void onHandshake(long key, int format, HandshakeInfo handshake) {
         Set<Integer> unknown = null;
         // A witness applies no commands.
         if (!handshake.witness() && !commands.isEmpty() && !handshake.commands().equals(commands)) {
@@ -105,7 +105,7 @@ public final class PeerRegistry {
             unknown.removeAll(handshake.commands());
         }
         Peer old = peer(key);
-        put(key, new Peer(handshake, unknown, old.metadataVersion, old.readmitted));
+        put(key, new Peer(handshake, format, unknown, old.metadataVersion, old.readmitted));
         labels.reported(key, handshake.labels());
         adopt(metadata.current().traits().merge(handshake.traits()));
         followHeaps();
@@ -131,18 +131,26 @@ public final class PeerRegistry {
         return numbers.sorted().reduce(0, (sum, number) -> Integer.rotateLeft((sum + number) * 0x9E3779B1, 15));
     }
 
-    /** Registers the handler that answers requests for this node's {@code PeerRecord} of a peer. */
+    /**
+     * Tells the previous release what this node has stored about a peer. A node of that release asks before it raises a
+     * command level while the peer is absent.
+     *
+     * <p>The answer has the id of the peer's data directory, its starts, the hash of the service commands that both
+     * knew, and the hash of those that this node knows.
+     */
     public void serveRecords(Requests requests) {
-        requests.serve(
-                PeerRecord.TOPIC,
-                id -> CompletableFuture.completedFuture(recordOf(NodeKey.of(new String(id, StandardCharsets.UTF_8)))
-                        .encode()));
-    }
-
-    private PeerRecord recordOf(long key) {
-        NodeMetadata.PeerIdentity peer =
-                metadata.current().peers().getOrDefault(key, new NodeMetadata.PeerIdentity(0, 0, 0));
-        return new PeerRecord(peer.directoryId(), peer.starts(), peer.services(), hash(serviceCommands.stream()));
+        requests.serve("muster.peer-record", id -> {
+            NodeMetadata.PeerIdentity peer = metadata.current()
+                    .peers()
+                    .getOrDefault(
+                            NodeKey.of(new String(id, StandardCharsets.UTF_8)), new NodeMetadata.PeerIdentity(0, 0, 0));
+            return CompletableFuture.completedFuture(ByteBuffer.allocate(2 * Long.BYTES + 2 * Integer.BYTES)
+                    .putLong(peer.directoryId())
+                    .putLong(peer.starts())
+                    .putInt(peer.services())
+                    .putInt(hash(serviceCommands.stream()))
+                    .array());
+        });
     }
 
     /**
@@ -162,7 +170,7 @@ public final class PeerRegistry {
             }
         }
         Peer old = peer(key);
-        put(key, new Peer(old.handshake, old.lacking, metadata.change(own.withPeer(key, directory)), null));
+        put(key, new Peer(old.handshake, old.format, old.lacking, metadata.change(own.withPeer(key, directory)), null));
     }
 
     /**
@@ -172,7 +180,7 @@ public final class PeerRegistry {
      */
     void expect(long key, NodeMetadata.PeerIdentity directory) {
         Peer old = peer(key);
-        put(key, new Peer(old.handshake, old.lacking, old.metadataVersion, directory));
+        put(key, new Peer(old.handshake, old.format, old.lacking, old.metadataVersion, directory));
     }
 
     /**
@@ -366,50 +374,14 @@ public final class PeerRegistry {
         return last == null ? 0 : last.leaderRank();
     }
 
-    /** Returns the keys of the peers whose version can receive requests, in ascending order. */
-    public List<Long> acceptingRequests() {
-        return peers.keySet().stream()
-                .filter(key -> {
-                    HandshakeInfo last = of(key);
-                    return last != null && last.requests();
-                })
-                .sorted()
-                .toList();
+    /** Returns the keys of the peers that have sent a handshake, in ascending order. */
+    public List<Long> met() {
+        return peers.keySet().stream().filter(key -> of(key) != null).sorted().toList();
     }
 
-    /**
-     * Returns the id of a member that keeps state and has not reported a {@link HandshakeInfo#level} of at least {@code
-     * level}, or null.
-     */
-    @Nullable
-    String memberBelow(int level, Membership members) {
-        for (Membership.Member member : members.members()) {
-            HandshakeInfo last = of(member.key());
-            if (member.key() != self
-                    && (last == null || last.level() < level)
-                    && !witness(member.key(), MemberInfo.of(member))) {
-                return MemberInfo.of(member).id();
-            }
-        }
-        return null;
-    }
-
-    /** Like {@link #memberBelow}. With {@code trustsAbsent}, only a member that this process has met counts. */
-    public boolean hasMemberBelow(int level, Membership members, boolean trustsAbsent) {
-        return members.members().stream().anyMatch(member -> {
-            HandshakeInfo last = of(member.key());
-            return member.key() != self && (last == null ? !trustsAbsent : last.level() < level && !last.witness());
-        });
-    }
-
-    /** Notes that the state of a group shows that all members have {@code HandshakeInfo.LEVEL_ALL_VALUES}. */
-    public void onAllValuesStored() {
-        allValuesStored = true;
-    }
-
-    /** Returns whether {@link #onAllValuesStored} was called, which vouches for the members that are absent. */
-    public boolean isAllValuesStored() {
-        return allValuesStored;
+    /** Returns the format number in a peer's latest handshake, or 0 if there was none. */
+    int format(long key) {
+        return peer(key).format;
     }
 
     /** Sets the budget that this node reports, and that follows the peers. Call it before the first handshake. */

@@ -1,7 +1,6 @@
 package io.muster.node.release;
 
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.state.Precopy;
 import io.muster.codes.NodeCodes;
 import io.muster.node.standing.ReplicaStanding;
@@ -146,7 +145,7 @@ final class Donor {
         group.host().system().start("muster-precopy", () -> {
             try {
                 ChunkBuffer out = new ChunkBuffer(group.tasks().chunkBytes());
-                OlderReaders.writing(group.state().oldestReader(), precopy).write(out);
+                precopy.write(out);
                 chunks.complete(out.finish());
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 chunks.completeExceptionally(e);

@@ -5,7 +5,6 @@ import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ReleaseView;
 import io.muster.release.Switch;
-import io.muster.wire.HandshakeInfo;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,19 +55,12 @@ final class KeyCut {
     }
 
     /** Returns whether the next base may omit keys. Thread-safe. */
-    static boolean isPossible(ReleasedGroup group, ReleaseView view) {
-        return !view.ledger().abortReason().endsWith(MISMATCH)
-                && !group.node()
-                        .peerAdmission()
-                        .peerRegistry()
-                        .hasMemberBelow(
-                                HandshakeInfo.LEVEL_WORK,
-                                view.members(),
-                                group.state().state().allowsWork());
+    static boolean isPossible(ReleaseView view) {
+        return !view.ledger().abortReason().endsWith(MISMATCH);
     }
 
     private boolean isWorthwhile(ReleaseView view) {
-        return group.state().keys().usage().weight() > group.tasks().chunkBytes() && isPossible(group, view);
+        return group.state().keys().usage().weight() > group.tasks().chunkBytes() && isPossible(view);
     }
 
     /** Forgets what belongs to an earlier switch. */

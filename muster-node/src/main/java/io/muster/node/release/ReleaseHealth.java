@@ -156,7 +156,7 @@ final class ReleaseHealth {
         Trial trial = view.trial();
         Trial.Pause pause = trial == null ? Trial.Pause.UNKNOWN : trial.pause();
         return Duration.ofNanos(prepares(view) ? pause.nanos() : pause.wholeNanos())
-                .plusNanos(KeyCut.isPossible(group, view) ? 0 : pause.keyNanos());
+                .plusNanos(KeyCut.isPossible(view) ? 0 : pause.keyNanos());
     }
 
     /** Returns whether this standby should begin a switch to its release. */

@@ -5,7 +5,6 @@ import io.muster.Requests;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.remote.ReplicaReads;
-import io.muster.node.resync.Resync;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -17,14 +16,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * 1 release, int wanted            the release of the node, 0 if it asks for none, or {@link #DOUBTFUL}; then the
- *                                  outline of the wanted release, if the node has it. Versions without precopies send
- *                                  no wanted release, and answer with no outline.
+ *                                  outline of the wanted release, if the node has it.
  *                                  If wanted is the negated release of the node, what {@link ReleaseLabels}
  *                                  encodes takes the place of the outline
- * 1 release, 0, int index, count   the release, and then those slots of the node's outcome file. Versions without
- *                                  that file answer with the release alone
+ * 1 release, 0, int index, count   the release, and then those slots of the node's outcome file.
  * 1 release, 0, int index          the release, and then what {@link KeyCut#answer} writes
- * 2 snapshot, int least index      how versions without standings ask for {@link Resync#answer}
  * </pre>
  */
 final class ReleaseRequests {
@@ -77,14 +73,11 @@ final class ReleaseRequests {
     }
 
     /** Answers a request. The caller has already read the operation and the group id from {@code in}. */
-    static CompletableFuture<byte[]> answer(ReleaseAgent agent, OutlineFile outlines, int operation, Unpacker in) {
+    static CompletableFuture<byte[]> answer(ReleaseAgent agent, OutlineFile outlines, Unpacker in) {
         ReleasedGroup group = agent.group();
-        if (operation != RELEASE) {
-            return Resync.answer(group, in.integer());
-        }
         Packer out = new Packer();
         out.integer(!group.asksForReleases() ? 0 : group.state().hasDoubtfulReplay() ? DOUBTFUL : group.own());
-        long wanted = in.isAtEnd() ? 0 : in.integer();
+        long wanted = in.integer();
         byte[] outline =
                 wanted > 0 ? outlines.get(group.id(), wanted) : agent.labels().encode(-wanted);
         if (wanted == 0 && !in.isAtEnd()) {

@@ -119,11 +119,11 @@ public final class Releases {
     /**
      * Answers a peer's request about a group's releases. The caller has already read the operation and the group id.
      */
-    public CompletableFuture<byte[]> answer(int id, int operation, Unpacker in) {
+    public CompletableFuture<byte[]> answer(int id, Unpacker in) {
         return agents.values().stream()
                 .filter(agent -> agent.group().id() == id)
                 .findFirst()
-                .map(agent -> ReleaseRequests.answer(agent, outlines, operation, in))
+                .map(agent -> ReleaseRequests.answer(agent, outlines, in))
                 .orElseThrow(() -> new IllegalArgumentException("this node has no such group with releases"));
     }
 

@@ -15,7 +15,6 @@ import io.muster.raft.Payload;
 import io.muster.wire.DirectCall;
 import io.muster.wire.DirectCall.Response;
 import io.muster.wire.FrameCodec;
-import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -122,7 +121,7 @@ public final class RequestRouter {
                 failures,
                 node.peerAdmission().peerRegistry().labels(),
                 ids::incrementAndGet,
-                (peer, probe) -> acceptsRequests(peer) && node.send(peer, probe));
+                node::send);
     }
 
     CompletableFuture<byte[]> send(String to, String topic, byte[] body, Duration timeout) {
@@ -170,16 +169,9 @@ public final class RequestRouter {
                     open,
                     Reason.UNREACHABLE,
                     node.nameOf(open.peer) == null ? "no member has this id" : "it is not connected");
-        } else if (!acceptsRequests(open.peer)) {
-            fail(open, Reason.NOT_SERVED, "it runs a release without requests; upgrade it");
         } else if (!node.send(open.peer, request)) {
             fail(open, Reason.UNREACHABLE, "it is not connected, or its connection is full");
         }
-    }
-
-    private boolean acceptsRequests(long peer) {
-        HandshakeInfo handshake = node.peerAdmission().peerRegistry().of(peer);
-        return handshake == null ? node.clients().contains(peer) : handshake.requests();
     }
 
     /** Registers the receiver of a topic whose requests need no response. The receiver runs on the event loop. */
@@ -305,8 +297,7 @@ public final class RequestRouter {
             onResponse(peer, response);
             return true;
         }
-        // The sender may have restarted since its request, with a version whose handshake accepts no requests.
-        return acceptsRequests(peer) && node.send(peer, response);
+        return node.send(peer, response);
     }
 
     /**

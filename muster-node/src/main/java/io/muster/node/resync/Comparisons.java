@@ -57,19 +57,17 @@ public final class Comparisons {
 
     /**
      * Asks a replica to compare its state from an index on. The future tells whether it has, and has found no dispute.
-     * It is also true if the replica's version of Muster does not know the request.
+     * It is also true if the replica's build lacks the group.
      */
     public static CompletableFuture<Boolean> ask(GroupAccess group, String replica, long index) {
         return Resync.request(group, replica, STEP, index, TIMEOUT)
                 .handle((answer, failure) ->
-                        failure == null ? answer.length == 1 && answer[0] == 1 : isUnknown(failure));
+                        failure == null ? answer.length == 1 && answer[0] == 1 : lacksGroup(failure));
     }
 
-    private static boolean isUnknown(Throwable failure) {
+    private static boolean lacksGroup(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof RequestException refused
-                && (refused.reason() == RequestException.Reason.NOT_SERVED
-                        || refused.reason() == RequestException.Reason.HANDLER_FAILED);
+        return cause instanceof RequestException refused && refused.reason() == RequestException.Reason.HANDLER_FAILED;
     }
 
     /** Answers {@link #ask}. */

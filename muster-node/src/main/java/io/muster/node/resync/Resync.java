@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Downloads a snapshot of another replica into this node's store. Confined to its caller, which restores the snapshot
  * if it needs the state.
  *
- * <p>The request is the step {@link #STEP} of the topic {@link #TOPIC}, which versions without {@code StandingExchange}
- * serve at most for the groups of the application. The answer is the index, term and members of a snapshot, or nothing.
+ * <p>The request is the step {@link #STEP} of the topic {@link #TOPIC}. The answer is the index, term and members of a
+ * snapshot, or nothing.
  */
 public final class Resync {
     /** The topic of the request. */

@@ -8,8 +8,6 @@ import io.muster.apply.Applied;
 import io.muster.apply.IdempotencyKeys;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.WriteFailedException;
-import io.muster.codec.msgpack.OlderReaders;
-import io.muster.codec.msgpack.OlderReaders.Oldest;
 import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.ComparedState;
 import io.muster.node.divergence.Comparison;
@@ -35,7 +33,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,9 +73,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private volatile long duplicates;
     private volatile int sessions;
     private volatile boolean awaited;
-    private volatile Function<Payload, Oldest> oldestReader = any -> Oldest.CURRENT;
 
-    private volatile boolean appliedBulk;
     // The last computed digest, cached so that repeated status requests at the same index are cheap.
     private volatile Digest digest;
 
@@ -313,11 +308,6 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         StateReplay.callBatchHook(handler, first, end);
     }
 
-    /** Returns whether the group has ever applied a bulk write, which is a log entry with several commands. */
-    public boolean hasAppliedBulk() {
-        return appliedBulk;
-    }
-
     private void collectNotices() {
         List<Object> ofEntry = state.notices();
         for (int i = 0; i < ofEntry.size(); i++) {
@@ -335,7 +325,6 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         applied = state.applied();
         duplicates = state.duplicates();
         sessions = state.openSessions();
-        appliedBulk = state.hasAppliedBulk();
     }
 
     /** Returns the encoded membership as of the last applied entry. Applier only. */
@@ -359,37 +348,20 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      * Returns a point-in-time view of the state that another thread can write to a snapshot, or null if the state
      * machine does not support that. Call only on the thread that applies entries.
      */
-    @SuppressWarnings("try") // it acts through the current thread
     @Nullable
     StateWriter freeze() {
-        Oldest oldest = oldestReader();
-        try (OlderReaders unused = new OlderReaders(oldest)) {
-            StateWriter frozen = GuardedWriter.capture(state::freeze, notices.environment());
-            return frozen == null ? null : OlderReaders.writing(oldest, frozen);
-        }
-    }
-
-    /** Sets the thread-safe function that finds the oldest reader of a snapshot in an encoded membership. */
-    public void findOldestReaderWith(Function<Payload, Oldest> finder) {
-        oldestReader = finder;
-    }
-
-    /** Returns what the oldest member lacks to read a snapshot. Any thread may call this. */
-    public Oldest oldestReader() {
-        return members.size() > 0 ? oldestReader.apply(members) : Oldest.CURRENT;
+        return GuardedWriter.capture(state::freeze, notices.environment());
     }
 
     /** Writes the state to a snapshot on the thread that runs commands. Commands wait, but reads can run. */
-    @Override
     public void save(OutputStream out) throws IOException {
         saveBase(out, 0);
     }
 
     /** Like {@link #save}, but omits the idempotency keys up to the index {@code cut}. */
-    @SuppressWarnings("try") // it acts through the current thread
     void saveBase(OutputStream out, long cut) throws IOException {
         LockedSection section = LockedSection.enter();
-        try (OlderReaders unused = new OlderReaders(oldestReader())) {
+        try {
             new GuardedWriter(to -> state.saveBase(to, cut), notices.environment()).write(out);
         } finally {
             Thread.interrupted();

@@ -70,7 +70,7 @@ final class IdleSnapshot {
         if (detector != null) {
             progress.listener = detector.snapshots()::onSnapshot;
         }
-        try (StateFindings findings = StateFindings.ofSnapshot(null)) {
+        try (StateFindings findings = StateFindings.ofSnapshot()) {
             findings.giveUpIfLarge();
             try {
                 return progress.copy.capture(state::freeze);

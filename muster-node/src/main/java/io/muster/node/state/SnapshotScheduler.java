@@ -12,8 +12,6 @@ import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.snapshots.SnapshotWorker;
 import io.muster.node.telemetry.NodeMetrics;
 import io.muster.raft.Entry;
-import io.muster.raft.Membership;
-import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotStore;
@@ -393,17 +391,14 @@ public final class SnapshotScheduler {
         }
         long began = applyProgress.recordProgress();
         DivergenceDetector detector = due.state.detector();
-        String older = null;
 
         boolean counted = !due.forced && large(due);
         long size = due.progress.size;
         if (detector != null) {
-            Payload members = due.state.members();
-            older = members.size() == 0 ? null : detector.currentMembers().older(Membership.decode(members));
 
             due.progress.listener = detector.snapshots()::onSnapshot;
         }
-        try (StateFindings findings = StateFindings.ofSnapshot(older)) {
+        try (StateFindings findings = StateFindings.ofSnapshot()) {
             boolean brief = !atOnce && !turn.mayPause();
             if (brief) {
                 findings.giveUpIfLarge();

@@ -67,12 +67,6 @@ final class VoidCommand {
                     ServiceException.Reason.CONFLICT,
                     applied.getFirst() + " has applied it. The other replicas take that state");
         }
-        List<String> outdated = answers.with(WriteState.Kind.OUTDATED);
-        if (!outdated.isEmpty()) {
-            throw failure(
-                    ServiceException.Reason.CONFLICT,
-                    outdated.getFirst() + " " + WriteState.Kind.OUTDATED.text + ". Upgrade or stop it");
-        }
     }
 
     private Survey ask(List<MemberInfo> members, VoidRequests.Step step, EntryId write) {

@@ -1,6 +1,5 @@
 package io.muster.node.voiding;
 
-import io.muster.RequestException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import java.util.concurrent.CompletableFuture;
@@ -29,8 +28,6 @@ record WriteState(Kind kind, long term, boolean overdue) {
         UNCERTAIN("may have applied it before a restart, or with a lost data directory"),
         RUNNING("is still running it"),
         BEHIND("has not reached it"),
-        /** The member's version of Muster, or of the application, cannot answer. */
-        OUTDATED("runs a version that cannot void a write"),
         ABSENT("does not answer");
 
         final String text;
@@ -43,9 +40,7 @@ record WriteState(Kind kind, long term, boolean overdue) {
     /** Returns the answer to a request that has ended. */
     static WriteState of(CompletableFuture<byte[]> answer) {
         if (answer.isCompletedExceptionally()) {
-            boolean outdated = answer.exceptionNow() instanceof RequestException failure
-                    && failure.reason() == RequestException.Reason.NOT_SERVED;
-            return new WriteState(outdated ? Kind.OUTDATED : Kind.ABSENT, 0);
+            return new WriteState(Kind.ABSENT, 0);
         }
         Unpacker in = new Unpacker(answer.resultNow());
         return new WriteState(Kind.valueOf(in.string()), in.integer(), in.remaining() > 0 && in.bool());

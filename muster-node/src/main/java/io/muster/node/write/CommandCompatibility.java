@@ -9,10 +9,8 @@ import io.muster.OverloadedException;
 import io.muster.apply.Applied;
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
-import io.muster.apply.UpgradedHandler;
+import io.muster.apply.NewerCommands;
 import io.muster.apply.WorkSource;
-import io.muster.codec.ArgumentsCodec;
-import io.muster.codec.msgpack.MarkedText;
 import io.muster.duty.ConfinedTo;
 import io.muster.inspect.Rewindable;
 import io.muster.node.call.RefusalCode;
@@ -24,7 +22,6 @@ import io.muster.node.peer.PeerRegistry;
 import io.muster.raft.Payload;
 import io.muster.release.ApplicationBuild;
 import io.muster.spi.CommandHandler;
-import io.muster.wire.HandshakeInfo;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -43,15 +40,12 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("loop")
 public final class CommandCompatibility {
 
-    private static final String WORK = "a write that starts a job, a workflow or a publication";
-    private static final String IMPORT = "an import into a bean";
-    private static final String IMPORT_IN_ROLLOUT = "without releases, " + IMPORT
-            + " waits until all members run the same build and their states agree: finish the rollout";
+    private static final String IMPORT_IN_ROLLOUT = "without releases, an import into a bean waits until all members"
+            + " run the same build and their states agree: finish the rollout";
 
     private final NodePorts node;
     private final CommandHandler handler;
     private final Set<Integer> known;
-    private final BulkCompatibility bulk;
     private final WriteGate gate;
     private final @Nullable MemberSchemas schemas;
     private final @Nullable RepeatedWrites repeats;
@@ -60,14 +54,13 @@ public final class CommandCompatibility {
     private BooleanSupplier caughtUp = () -> true;
     private BooleanSupplier rollsOut = () -> false;
 
-    public CommandCompatibility(NodePorts node, CommandHandler handler, BulkCompatibility bulk) {
-        this(node, handler, bulk, WriteGate.OPEN, null, null, null);
+    public CommandCompatibility(NodePorts node, CommandHandler handler) {
+        this(node, handler, WriteGate.OPEN, null, null, null);
     }
 
     public CommandCompatibility(
             NodePorts node,
             CommandHandler handler,
-            BulkCompatibility bulk,
             WriteGate gate,
             @Nullable MemberSchemas schemas,
             @Nullable RepeatedWrites repeats,
@@ -79,7 +72,6 @@ public final class CommandCompatibility {
         this.node = node;
         this.handler = handler;
         this.known = handler.commands();
-        this.bulk = bulk;
     }
 
     /**
@@ -89,7 +81,6 @@ public final class CommandCompatibility {
     @Nullable
     MusterException refusal(@Nullable CommandId id, Payload envelope) {
         MusterException repeated = repeats == null ? null : repeats.refusal(id, envelope);
-        repeated = repeated == null ? refusalOfWork(id, envelope) : repeated;
         // A stored key answers its write without running it. A refusal would deny a write that has been applied.
         if (repeated != null && (keys == null || !keys.isStored(envelope))) {
             return repeated;
@@ -99,23 +90,11 @@ public final class CommandCompatibility {
         if (full != null) {
             return full;
         }
-        if (secrets != null && secrets.awaitsUpgrade() && ArgumentsCodec.mayHaveCycle(envelope.toArray())) {
-            return lacksGraphs(id);
+        MusterException ofFormat = refusalOfFormat(id, envelope);
+        if (ofFormat != null || gate.hasActiveRelease()) {
+            return ofFormat;
         }
-        // An older version would skip an import. The mark of all values keeps such a version out from then on.
-        String withoutImports = secrets == null ? null : secrets.memberWithoutAllValues();
-        if (withoutImports != null && imports(envelope)) {
-            return lacks(withoutImports, IMPORT, id);
-        }
-        MusterException ofText = refusalOfText(id, envelope);
-        if (ofText != null) {
-            return ofText;
-        }
-        MusterException ofBulk = Envelope.isBulk(envelope) ? bulk.refusal(id) : null;
         PeerRegistry all = node.peerAdmission().peerRegistry();
-        if (ofBulk != null || gate.hasActiveRelease()) {
-            return ofBulk;
-        }
         MusterException ofImport = refusalOfImport(id, envelope);
         if (ofImport != null) {
             return ofImport;
@@ -146,40 +125,22 @@ public final class CommandCompatibility {
                 : null;
     }
 
-    /** Returns the exception that refuses a write that can start work, or null. Other writes always pass. */
-    private @Nullable MusterException refusalOfWork(@Nullable CommandId id, Payload envelope) {
-        if (secrets == null) {
+    /** Returns the exception that refuses a command which the previous release cannot apply, or null. */
+    private @Nullable MusterException refusalOfFormat(@Nullable CommandId id, Payload envelope) {
+        if (!(handler instanceof NewerCommands newer) || !newer.hasNewer()) {
             return null;
         }
-        String older = secrets.memberWithoutWork();
-        if (older == null || !startsWork(envelope)) {
-            return null;
-        }
-        return secrets.caughtUp().getAsBoolean()
-                ? lacks(older, WORK, id)
-                : new NotReadyException(Phase.RUNNING, "the new leader has not applied its log yet", id);
+        byte[] command =
+                commandsOf(envelope).stream().filter(newer::isNewer).findFirst().orElse(null);
+        String older = command == null ? null : node.peerAdmission().olderMember();
+        return command == null || older == null ? null : onceCaughtUp(lacks(older, handler.describe(command), id), id);
     }
 
-    /** Returns the exception that refuses a write with a string that some member may reject, or null. */
-    private @Nullable MusterException refusalOfText(@Nullable CommandId id, Payload envelope) {
-        String older = secrets == null ? serviceMemberWithoutAllValues() : secrets.memberWithoutAllValues();
-        if (older == null || !MarkedText.mayBeIn(envelope.toArray()) || (keys != null && keys.isStored(envelope))) {
-            return null;
-        }
+    /** Returns a refusal that rests on the state, or makes the caller wait if this leader's state is still behind. */
+    private MusterException onceCaughtUp(MusterException refusal, @Nullable CommandId id) {
         return caughtUp.getAsBoolean()
-                ? lacksText(older, id)
+                ? refusal
                 : new NotReadyException(Phase.RUNNING, "the new leader has not applied its log yet", id);
-    }
-
-    /** Returns a member of a service group that may reject some values, or null. */
-    private @Nullable String serviceMemberWithoutAllValues() {
-        if (handler instanceof UpgradedHandler service && service.allowsAllValues()) {
-            // The service commits SQL in reliance on this, so no handshake may overrule it.
-            return null;
-        }
-        // What another group has admitted may be relayed to this one.
-        boolean trustsAbsent = node.peerAdmission().peerRegistry().isAllValuesStored();
-        return SecretRenewal.memberBelow(node, bulk.members(), HandshakeInfo.LEVEL_ALL_VALUES, trustsAbsent);
     }
 
     /** Returns the exception that refuses a write because too much waits for its destinations, or null. */
@@ -196,23 +157,13 @@ public final class CommandCompatibility {
         if (destinations == null || (keys != null && keys.isRepetition(envelope))) {
             return null;
         }
-        return secrets == null || secrets.caughtUp().getAsBoolean()
-                ? new OverloadedException(
-                        RefusalCode.BACKLOG_PHRASE + " for " + destinations
-                                + " (the list of problems says why it waits)",
-                        Duration.ofSeconds(1),
-                        id)
-                : new NotReadyException(Phase.RUNNING, "the new leader has not applied its log yet", id);
+        String why = RefusalCode.BACKLOG_PHRASE + " for " + destinations + " (the list of problems says why it waits)";
+        return onceCaughtUp(new OverloadedException(why, Duration.ofSeconds(1), id), id);
     }
 
     private boolean imports(Payload envelope) {
         return handler instanceof Rewindable beans
                 && commandsOf(envelope).stream().anyMatch(beans::isImport);
-    }
-
-    private boolean startsWork(Payload envelope) {
-        return handler instanceof WorkSource source
-                && commandsOf(envelope).stream().anyMatch(source::startsWork);
     }
 
     private static List<byte[]> commandsOf(Payload envelope) {
@@ -256,31 +207,13 @@ public final class CommandCompatibility {
         }
     }
 
-    /**
-     * Checks a write before it is forwarded to the leader. Returns the exception with which to fail the write if it is
-     * a bulk write and the leader's software version does not support those. Otherwise returns null.
-     */
+    /** Returns the exception that refuses a write before it is forwarded to the leader, or null. */
     @Nullable
     MusterException refusalToForward(long leader, CommandId id, Payload envelope) {
         if (schemas != null) {
             schemas.tell(leader);
         }
-        HandshakeInfo shown = node.peerAdmission().peerRegistry().of(leader);
-        if (shown != null
-                && shown.level() < HandshakeInfo.LEVEL_SECRETS
-                && ArgumentsCodec.mayHaveCycle(envelope.toArray())) {
-            return lacksGraphs(id);
-        }
-        if (shown != null && shown.level() < HandshakeInfo.LEVEL_ALL_VALUES && MarkedText.mayBeIn(envelope.toArray())) {
-            return lacksText(String.valueOf(node.nameOf(leader)), id);
-        }
-        if (shown != null && shown.level() < HandshakeInfo.LEVEL_ALL_VALUES && imports(envelope)) {
-            return lacks(String.valueOf(node.nameOf(leader)), IMPORT, id);
-        }
-        if (shown != null && shown.level() < HandshakeInfo.LEVEL_WORK && startsWork(envelope)) {
-            return lacks(String.valueOf(node.nameOf(leader)), WORK, id);
-        }
-        return Envelope.isBulk(envelope) ? bulk.refusalToForward(leader, id) : refusalOfImport(id, envelope);
+        return refusalOfImport(id, envelope);
     }
 
     /** Returns the exception with which this leader makes callers wait for a release, or null if it takes writes. */
@@ -299,21 +232,6 @@ public final class CommandCompatibility {
         return new UnknownCommandException("the group", what + ": call it when a release that knows it is active", id);
     }
 
-    private static MusterException lacksGraphs(@Nullable CommandId id) {
-        return new CommandRejectedException(
-                CommandRejectedException.Reason.NOT_ENCODABLE,
-                "an argument has a cycle, which an older version of Muster cannot read: upgrade and start all members",
-                id);
-    }
-
-    private static MusterException lacksText(String member, @Nullable CommandId id) {
-        return new CommandRejectedException(
-                CommandRejectedException.Reason.NOT_ENCODABLE,
-                "a value has a string with a lone surrogate or a Locale without a language tag, which member '" + member
-                        + "' may be too old to read: upgrade and start all members",
-                id);
-    }
-
     static MusterException lacks(String member, String what, @Nullable CommandId id) {
         return new UnknownCommandException(
                 "member '" + member + "'",
@@ -321,20 +239,7 @@ public final class CommandCompatibility {
                 id);
     }
 
-    /**
-     * Creates the exception that refuses a bulk write because a member has never connected to the leader. Without a
-     * handshake, the leader cannot tell whether the member's release supports bulk writes. The member may just be
-     * starting, so the refused write is retried until its deadline.
-     */
-    static MusterException unmet(String member, @Nullable CommandId id) {
-        return new NotReadyException(
-                Phase.RUNNING,
-                "the leader has not met member '" + member + "' and cannot tell whether it applies bulk writes: start"
-                        + " that member for the group's first bulk write, or remove it",
-                id);
-    }
-
-    /** Sets the test of whether this leader has applied the entries of earlier terms, which may admit more values. */
+    /** Sets the test of whether this leader has applied the entries of earlier terms. */
     public CommandCompatibility caughtUpWhen(BooleanSupplier test) {
         caughtUp = test;
         return this;
@@ -350,6 +255,11 @@ public final class CommandCompatibility {
     public CommandCompatibility renewing(@Nullable SecretRenewal renewal) {
         secrets = renewal;
         return this;
+    }
+
+    /** Returns a COMMAND envelope that must be logged before this one, or null. See {@link SecretRenewal}. */
+    public byte @Nullable [] precedent(byte[] envelope) {
+        return secrets == null ? null : secrets.carrierFor(envelope);
     }
 
     /** Returns an envelope with what only the leader knows: the room for its idempotency key, and a new secret. */

@@ -38,7 +38,6 @@ public final class KeyAdmission {
     private final long weightMax;
     private final LongSupplier clock;
     private final BooleanSupplier caughtUp;
-    private final Supplier<@Nullable String> olderMember;
     /** The hashes of the keys admitted last. A follower may answer their writes before this node applies them. */
     private int[] recent = new int[0];
 
@@ -49,16 +48,13 @@ public final class KeyAdmission {
      *
      * @param clock returns the time with which the leader stamps entries
      * @param caughtUp returns whether the table has all keys of earlier terms
-     * @param olderMember returns a member whose Muster version may not support {@code Envelope.markGrowing}, or null
      */
     public KeyAdmission(
             Supplier<IdempotencyKeys> table,
             KeyBudget budget,
             long weightMax,
             LongSupplier clock,
-            BooleanSupplier caughtUp,
-            Supplier<@Nullable String> olderMember) {
-        this.olderMember = olderMember;
+            BooleanSupplier caughtUp) {
         this.table = table;
         this.budget = budget;
         this.weightMax = weightMax;
@@ -113,13 +109,6 @@ public final class KeyAdmission {
         IdempotencyKeys.Usage usage = table.get().usage();
         boolean heavy = usage.weight() >= weightMax;
         boolean evicts = key.max() != Envelope.Key.NO_EVICTION;
-        String older = heavy && !evicts ? olderMember(usage) : null;
-        // Expired keys are not counted: only a new entry removes them, so they must not block that entry.
-        long bytes = older == null ? 0 : table.get().bytes();
-        if (older != null && (double) usage.weight() * table.get().bytesAt(now) / bytes >= weightMax) {
-            return " of this group (it can grow once member '" + older
-                    + "' runs this version of Muster: start or upgrade it, or remove it)";
-        }
         if (budget.isInReserve(table.get(), now)) {
             return null;
         }
@@ -130,21 +119,11 @@ public final class KeyAdmission {
                 : null;
     }
 
-    /**
-     * Returns a member that may not support writes marked as growing, or null. If the table has already grown past the
-     * default limit, all members support them.
-     */
-    private @Nullable String olderMember(IdempotencyKeys.Usage usage) {
-        return usage.weight() > ApplyLimits.DEFAULT.keyBytes() ? null : olderMember.get();
-    }
-
     /** Marks an envelope as growing if its key could otherwise displace another before the table is full. */
     void mark(byte[] envelope) {
         IdempotencyKeys.Usage usage = table.get().usage();
         Envelope.Key key = usage.weight() < weightMax ? null : Envelope.keyOf(Payload.wrap(envelope));
-        if (key != null
-                && olderMember(usage) == null
-                && (key.max() == Envelope.Key.NO_EVICTION || !budget.isReached(clock.getAsLong()))) {
+        if (key != null && (key.max() == Envelope.Key.NO_EVICTION || !budget.isReached(clock.getAsLong()))) {
             Envelope.markGrowing(envelope);
         }
     }

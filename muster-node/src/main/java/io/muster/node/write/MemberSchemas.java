@@ -28,14 +28,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node sends its schema once on each connection, before any write that it forwards. The schema of a disconnected
  * member stays in force, because it may return with the same build. A member whose schema has not arrived is not
- * checked: Muster versions without this exchange must be able to take part in a rolling restart.
+ * checked, so that an absent member blocks no write.
  */
 @ConfinedTo("loop")
 public final class MemberSchemas {
-    /**
-     * The correlation id of the reply that carries a schema. No call has it, so a version that sends no schemas ignores
-     * the reply.
-     */
+    /** The correlation id of the reply that carries a schema. No call has it. */
     public static final long TOKEN = Long.MIN_VALUE + 2;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ public final class ProposalBatcher implements OpenBatch {
     private static final int BATCH_BYTES = 1 << 20;
 
     private final BiFunction<EntryKind, byte[], Payload> stamp;
+    private final Function<byte[], byte @Nullable []> precedent;
     private final Consumer<Input> replica;
     private List<Proposal> batch = new ArrayList<>();
     private int batchBytes;
@@ -56,8 +58,17 @@ public final class ProposalBatcher implements OpenBatch {
     private final ArrayDeque<EntryId> accepted = new ArrayDeque<>();
     private final ArrayDeque<Waiter> awaiting = new ArrayDeque<>();
 
-    /** Creates a batcher whose {@code stamp} adds the leader's part to an envelope. */
-    public ProposalBatcher(BiFunction<EntryKind, byte[], Payload> stamp, Consumer<Input> replica) {
+    /**
+     * Creates a batcher.
+     *
+     * @param stamp adds the leader's part to an envelope
+     * @param precedent returns a COMMAND envelope that must be logged before another, or null
+     */
+    public ProposalBatcher(
+            BiFunction<EntryKind, byte[], Payload> stamp,
+            Function<byte[], byte @Nullable []> precedent,
+            Consumer<Input> replica) {
+        this.precedent = precedent;
         this.stamp = stamp;
         this.replica = replica;
     }
@@ -68,6 +79,10 @@ public final class ProposalBatcher implements OpenBatch {
      */
     void propose(Waiter waiter, EntryKind kind, byte[] envelope) {
 
+        byte[] first = kind == EntryKind.COMMAND ? precedent.apply(envelope) : null;
+        if (first != null) {
+            propose(RemoteCall.NONE, kind, first);
+        }
         asked.addLast(waiter);
         batch.add(new Proposal(++tokens, kind, stamp.apply(kind, envelope)));
 

@@ -26,7 +26,7 @@ final class TraceAnnouncer {
         node.metrics().telemetry().parents().put(call.id, parent);
         DirectCall.Request notice =
                 DirectCall.Request.of(TOKEN, TIMEOUT_MILLIS, WriteParents.TOPIC, WriteParents.encode(call.id, parent));
-        for (long peer : node.peerAdmission().peerRegistry().acceptingRequests()) {
+        for (long peer : node.peerAdmission().peerRegistry().met()) {
             if (node.connected(peer)) {
                 // If the connection is full, the notice is dropped and the peer's spans form a separate trace.
                 var unused = node.send(peer, notice);

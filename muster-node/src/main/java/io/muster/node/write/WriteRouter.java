@@ -1,7 +1,6 @@
 package io.muster.node.write;
 
 import io.muster.CommandId;
-import io.muster.CommandRejectedException;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
@@ -21,7 +20,6 @@ import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
 import io.muster.raft.Refusal;
 import io.muster.wire.Call;
-import io.muster.wire.HandshakeInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -104,14 +102,6 @@ public final class WriteRouter {
      * keep the order.
      */
     public void arrive(WriteCall call, long now) {
-        // The only SESSION entry that a caller submits is an erasure, at which older versions halt.
-        String older =
-                call.kind == EntryKind.SESSION ? node.peerAdmission().memberBelow(HandshakeInfo.LEVEL_WORK) : null;
-        if (older != null) {
-            String why = "member '" + older + "' may run an older version of Muster: start or upgrade it";
-            fail(call, new CommandRejectedException(CommandRejectedException.Reason.NOT_ENCODABLE, why, null), now);
-            return;
-        }
         call.order = ++orders;
         outstanding.add(call);
         retry(now);
@@ -201,10 +191,10 @@ public final class WriteRouter {
 
     private void send(WriteCall call, long now) {
         Payload envelope = Payload.wrap(call.envelope);
-        MusterException older =
+        MusterException refusal =
                 call.kind == EntryKind.COMMAND ? compatibility.refusalToForward(leader, call.id, envelope) : null;
-        if (older != null) {
-            refused(call, older, now);
+        if (refusal != null) {
+            refused(call, refusal, now);
             return;
         }
         long left = Math.min(Integer.MAX_VALUE, Math.max(0, call.deadline - now) / 1_000_000);

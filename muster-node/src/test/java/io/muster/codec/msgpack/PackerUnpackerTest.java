@@ -234,7 +234,7 @@ class PackerUnpackerTest {
         for (String text : new String[] {"\ud800", "a\ud800b", "\udc00", "\udc00\ud800", "ok\ud83d"}) {
             byte[] bytes = Packer.pack(out -> out.string(text));
             assertEquals(text, new Unpacker(bytes).string());
-            assertTrue(MarkedText.mayBeIn(bytes));
+            assertEquals((byte) 0xff, bytes[1], "the first byte of the mark");
         }
     }
 }

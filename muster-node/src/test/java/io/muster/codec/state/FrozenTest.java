@@ -125,15 +125,18 @@ class FrozenTest {
     }
 
     @Test
+    @SuppressWarnings("try") // it acts through the current thread
     void anEncodingFailureWhileWritingACapturedSnapshotNamesTheField() {
         Shop shop = new Shop();
         LiveState live = state(shop);
         shop.change(1);
         shop.names.put(5L, "\ud800");
         Frozen frozen = Objects.requireNonNull(Frozen.of(live::write));
-        NotEncodableException late = assertThrows(
-                NotEncodableException.class, () -> OlderReaders.writing(OlderReaders.Oldest.WITHOUT_ALL_VALUES, frozen)
-                        .write(OutputStream.nullOutputStream()));
+        NotEncodableException late = assertThrows(NotEncodableException.class, () -> {
+            try (OlderReaders unused = new OlderReaders()) {
+                frozen.write(OutputStream.nullOutputStream());
+            }
+        });
         assertEquals("Shop.names", late.path());
         assertTrue(String.valueOf(late.getMessage()).contains("lone surrogate"), late::toString);
     }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.Codecs;
 import io.muster.codec.ResultForm;
 import io.muster.codec.TypeCodec;
@@ -206,7 +205,7 @@ class GraphPropertyTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             Page page = site(seed, false).home;
             byte[] bytes = codec.encode(page);
-            assertTrue(ArgumentsCodec.mayHaveCycle(bytes));
+            assertTrue(GraphBytes.areIn(bytes));
             assertEquals(describe(List.of(page)), describe(List.of(codec.decode(bytes))), "seed " + seed);
             bytes[new Random(seed).nextInt(bytes.length)] = (byte) seed;
             try {
@@ -216,7 +215,7 @@ class GraphPropertyTest {
             }
         }
         assertNotEquals(0, refused);
-        assertFalse(ArgumentsCodec.mayHaveCycle(codec.encode(new Page())), "a tree keeps its encoding");
+        assertFalse(GraphBytes.areIn(codec.encode(new Page())), "a tree keeps its encoding");
     }
 
     @Test

@@ -13,7 +13,6 @@ import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
-import io.muster.codec.shape.Graphs;
 import io.muster.codec.state.SameBuildTest.Holder;
 import io.muster.codec.view.BeanLines;
 import io.muster.codec.view.JsonLines;
@@ -184,14 +183,14 @@ class ManyPathsTest {
 
     @Test
     @SuppressWarnings("try") // it acts through the current thread
-    void anOlderMemberGetsATreeUnlessNoHeapCouldHoldIt() {
+    void anOlderReaderGetsATreeUnlessNoHeapCouldHoldIt() {
         BinaryOperator<Pair> next = (a, b) -> new Pair(a, Optional.ofNullable(b));
         List<Pair> few = ladder(20, next);
         List<Pair> deferred = new ArrayList<>(Collections.nCopies(Packer.DEFERRED_MIN, null));
         deferred.addAll(few);
         for (List<Pair> pairs : List.of(few, deferred)) {
             assertTrue(sharesRecords(pairs));
-            try (OlderReaders unused = new OlderReaders(OlderReaders.Oldest.WITHOUT_SHARED_VALUES)) {
+            try (OlderReaders unused = new OlderReaders()) {
                 assertFalse(sharesRecords(pairs));
                 assertTrue(sharesRecords(ladder(60, next)));
             }
@@ -208,7 +207,7 @@ class ManyPathsTest {
     void theResultOfARemoteReadIsATreeIfThatFits() {
         TypeCodec<Object> codec = codec(new Pairs());
         BinaryOperator<Pair> next = (a, b) -> new Pair(a, Optional.ofNullable(b));
-        assertFalse(Graphs.mayBeIn(codec.encodeCopy(ladder(20, next))));
-        assertTrue(Graphs.mayBeIn(codec.encodeCopy(ladder(32, next))));
+        assertFalse(GraphBytes.areIn(codec.encodeCopy(ladder(20, next))));
+        assertTrue(GraphBytes.areIn(codec.encodeCopy(ladder(32, next))));
     }
 }

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.muster.codec.Codecs;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import java.io.ByteArrayInputStream;
@@ -142,14 +141,6 @@ class RecordChainsTest {
             count++;
         }
         assertEquals(LENGTH, count);
-    }
-
-    @Test
-    @SuppressWarnings("try") // it acts through the current thread
-    void anOlderMemberGetsNoSuchSnapshot() {
-        try (OlderReaders unused = new OlderReaders(OlderReaders.Oldest.WITHOUT_ALL_VALUES)) {
-            assertThrows(NotEncodableException.class, () -> restored(RecordChainsTest::post));
-        }
     }
 
     static final class Board {

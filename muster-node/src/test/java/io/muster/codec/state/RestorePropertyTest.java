@@ -111,7 +111,7 @@ class RestorePropertyTest {
     /** Returns a snapshot, or null if a field was reported. */
     private static byte @Nullable [] save(LiveState state, boolean inBackground) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (StateFindings findings = StateFindings.ofSnapshot(null)) {
+        try (StateFindings findings = StateFindings.ofSnapshot()) {
             if (inBackground) {
                 Objects.requireNonNull(Frozen.of(state::write)).write(bytes);
             } else {

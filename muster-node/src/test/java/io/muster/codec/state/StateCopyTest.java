@@ -14,7 +14,6 @@ import io.muster.codec.Codecs;
 import io.muster.codec.CopyBudget;
 import io.muster.codec.StateFindings;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Wrappers;
 import java.io.ByteArrayOutputStream;
@@ -139,7 +138,7 @@ class StateCopyTest {
     }
 
     private static Supplier<String> outcome(Supplier<Frozen> capture) {
-        try (StateFindings findings = StateFindings.ofSnapshot(null)) {
+        try (StateFindings findings = StateFindings.ofSnapshot()) {
             Frozen frozen = capture.get();
             return () -> findings.changes() + HexFormat.of().formatHex(bytes(frozen));
         } catch (NotEncodableException e) {
@@ -163,7 +162,6 @@ class StateCopyTest {
     }
 
     @Test
-    @SuppressWarnings("try") // it acts through the current thread
     void theRepeatsOfALargeSharedObjectEndAtTheSamePlace() {
         Warehouse.Order order = new Warehouse.Order();
         order.signature = new byte[10_000];
@@ -171,18 +169,11 @@ class StateCopyTest {
             bean.archive.orders.put(i, order);
         }
         bean.lane.order = order;
-        for (boolean older : List.of(false, true)) {
-            byte[] expected;
-            Frozen copy;
-            try (OlderReaders unused =
-                    new OlderReaders(older ? OlderReaders.Oldest.WITHOUT_SHARED_VALUES : OlderReaders.Oldest.CURRENT)) {
-                expected = bytes(freeze(states));
-                copy = copy(states);
-            }
-            assertTrue(isCopy(copy));
-            assertEquals(older, expected.length > 1_000_000);
-            assertArrayEquals(expected, bytes(copy));
-        }
+        byte[] expected = bytes(freeze(states));
+        Frozen copy = copy(states);
+        assertTrue(isCopy(copy));
+        assertTrue(expected.length < 1_000_000);
+        assertArrayEquals(expected, bytes(copy));
     }
 
     @Test
@@ -262,7 +253,7 @@ class StateCopyTest {
     @Test
     void aStateThatIsCopiedDoesNotCountAsLarge() {
         fill(60_000);
-        try (StateFindings findings = StateFindings.ofSnapshot(null)) {
+        try (StateFindings findings = StateFindings.ofSnapshot()) {
             findings.giveUpIfLarge();
             assertTrue(isCopy(copy(states)));
             assertNull(findings.largeField());

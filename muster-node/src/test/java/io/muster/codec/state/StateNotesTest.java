@@ -13,7 +13,6 @@ import io.muster.codec.Codecs;
 import io.muster.codec.ExportedText;
 import io.muster.codec.StateFindings;
 import io.muster.codec.msgpack.MalformedValueException;
-import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.view.StateObject;
@@ -189,20 +188,6 @@ class StateNotesTest {
             String message = assertThrows(MalformedValueException.class, () -> restore(new Users(), changed))
                     .toString();
             assertTrue(message.contains(other + ", which this build lacks as a subclass"), message);
-        }
-    }
-
-    @Test
-    void aSubclassIsNotSavedWhileAMemberMayBeUnableToRestoreIt() {
-        byte[] snapshot = users(new Admin(), new User());
-        try (StateFindings findings = StateFindings.ofSnapshot("n3")) {
-            String message = assertThrows(NotEncodableException.class, () -> users(new Admin(), new User()))
-                    .toString();
-            assertTrue(message.contains("Users.byId") && message.contains("member n3"), message);
-            LiveState restarted = live(new Users());
-            restarted.read(new Unpacker(snapshot));
-            assertEquals(snapshot.length, save(restarted).length);
-            assertEquals(List.of(), findings.changes());
         }
     }
 

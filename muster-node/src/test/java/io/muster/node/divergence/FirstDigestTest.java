@@ -13,7 +13,6 @@ import io.muster.node.telemetry.NodeMetrics;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -144,10 +143,5 @@ class FirstDigestTest implements ComparedState {
     @Override
     public long lastIndex() {
         return index;
-    }
-
-    @Override
-    public void save(OutputStream out) {
-        throw new UnsupportedOperationException();
     }
 }

@@ -7,7 +7,6 @@ import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,11 +30,6 @@ class VotesTest {
 
         @Override
         public long lastIndex() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void save(OutputStream out) {
             throw new UnsupportedOperationException();
         }
     }

@@ -12,9 +12,7 @@ import io.muster.apply.Envelope;
 import io.muster.node.fixture.Numbered;
 import io.muster.node.fixture.PlainPorts;
 import io.muster.node.peer.PeerRegistry;
-import io.muster.raft.Membership;
 import io.muster.raft.Payload;
-import io.muster.wire.HandshakeInfo;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,10 +23,7 @@ class CommandCompatibilityTest {
 
     private final PlainPorts node = new PlainPorts(true);
     private final Numbered handler = new Numbered();
-    private Membership members = Membership.NONE;
-    private boolean bulkApplied;
-    private final CommandCompatibility versions =
-            new CommandCompatibility(node, handler, new BulkCompatibility(node, () -> members, () -> bulkApplied));
+    private final CommandCompatibility versions = new CommandCompatibility(node, handler);
 
     private @Nullable MusterException refusal(int command) {
         return versions.refusal(ID, Payload.wrap(Envelope.command(ID, 0, null, Numbered.command(command))));
@@ -95,19 +90,6 @@ class CommandCompatibilityTest {
         byte[] envelope = Envelope.command(ID, 0, null, commands);
         Envelope.markBulk(envelope);
         return Payload.wrap(envelope);
-    }
-
-    @Test
-    void firstBulkWriteIsRefusedUnlessEveryMemberIsKnownToSupportBulkWrites() {
-        members = Membership.ofVoters(1, 2);
-        assertTrue(versions.refusal(ID, bulk(1, 1)).getMessage().contains("has not met"));
-        node.peerAdmission().peerRegistry().onHandshake(2, HandshakeInfo.NONE);
-        assertTrue(versions.refusal(ID, bulk(1, 1)).getMessage().contains("does not know bulk writes"));
-        assertEquals(
-                Outcome.DEFINITE, versions.refusalToForward(2, ID, bulk(1, 1)).outcome());
-        assertNull(refusal(1));
-        bulkApplied = true;
-        assertNull(versions.refusal(ID, bulk(1, 1)));
     }
 
     @Test

@@ -34,7 +34,6 @@ class KeyBudgetTest {
     private final ReplicatedState state = new ReplicatedState("g", CommandHandler.NONE);
     private long now = 1000;
     private boolean caughtUp = true;
-    private String olderMember = "n3";
 
     @BeforeEach
     void storeTenKeys() {
@@ -51,7 +50,7 @@ class KeyBudgetTest {
 
     private KeyAdmission admission(KeyBudget budget, long weightMax) {
         budget.cover(() -> List.of(state.keys()));
-        return new KeyAdmission(state::keys, budget, weightMax, () -> now, () -> caughtUp, () -> olderMember);
+        return new KeyAdmission(state::keys, budget, weightMax, () -> now, () -> caughtUp);
     }
 
     private KeyAdmission fullNode() {
@@ -64,16 +63,14 @@ class KeyBudgetTest {
 
     @Test
     void onlyANewKeyIsRefusedAndOnlyUntilOthersExpire() {
-        List<KeyAdmission> both = List.of(fullNode(), fullGroup());
-        for (KeyAdmission full : both) {
-            MusterException refusal = full.refusal(null, write("new", UNSET));
-            assertInstanceOf(OverloadedException.class, refusal);
-            assertEquals(RefusalCode.KEYS_FULL, RefusalCode.of(refusal));
-            assertNull(full.refusal(null, write("k0", UNSET)));
-            assertNull(full.refusal(null, write(null, UNSET)));
-        }
+        KeyAdmission full = fullNode();
+        MusterException refusal = full.refusal(null, write("new", UNSET));
+        assertInstanceOf(OverloadedException.class, refusal);
+        assertEquals(RefusalCode.KEYS_FULL, RefusalCode.of(refusal));
+        assertNull(full.refusal(null, write("k0", UNSET)));
+        assertNull(full.refusal(null, write(null, UNSET)));
         now += WINDOW;
-        both.forEach(full -> assertNull(full.refusal(null, write("new", UNSET))));
+        assertNull(full.refusal(null, write("new", UNSET)));
     }
 
     @Test
@@ -90,10 +87,11 @@ class KeyBudgetTest {
 
     @Test
     void aKeyThatTheLeaderMayNotHaveAppliedIsNotRefusedForGood() {
-        KeyAdmission admission =
-                admission(new KeyBudget(Long.MAX_VALUE, 0), state.keys().usage().weight() + 1);
+        KeyAdmission admission = admission(new KeyBudget(state.keys().bytes() + 1, 0), Long.MAX_VALUE);
         assertNull(admission.refusal(null, write("pending", UNSET)));
         state.apply(new Entry(state.applied() + 1, 1, EntryKind.COMMAND, write("last", UNSET)));
+        // The budget measures again.
+        now += 1000;
 
         assertNull(admission.refusal(null, write("pending", UNSET)));
         caughtUp = false;
@@ -122,19 +120,15 @@ class KeyBudgetTest {
     }
 
     @Test
-    void aTableGrowsBeyondItsWeightOnlyOnceAllMembersCanFollow() {
+    void aTableGrowsBeyondItsWeight() {
         ReplicatedState small =
                 new ReplicatedState("g", CommandHandler.NONE, new ApplyLimits(10, 10, 1 << 20, 1 << 20, 800));
         small.apply(new Entry(1, 1, EntryKind.SESSION, Envelope.stamp(Envelope.open(7, WINDOW, 0), now)));
-        KeyAdmission admission = new KeyAdmission(
-                small::keys, new KeyBudget(Long.MAX_VALUE, 0), 500, () -> now, () -> true, () -> olderMember);
-        for (int i = 0; i < 5; i++) {
+        KeyAdmission admission =
+                new KeyAdmission(small::keys, new KeyBudget(Long.MAX_VALUE, 0), 500, () -> now, () -> true);
+        for (int i = 0; i < 3; i++) {
             apply(small, admission, "a" + i, UNSET);
         }
-        assertEquals(3, small.keys().usage().keys());
-        assertTrue(admission.refusal(null, write("new", UNSET)).getMessage().contains("member 'n3'"));
-
-        olderMember = null;
         assertNull(admission.refusal(null, write("new", UNSET)));
         for (int i = 0; i < 5; i++) {
             apply(small, admission, "b" + i, UNSET);

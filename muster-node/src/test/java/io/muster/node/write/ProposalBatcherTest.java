@@ -27,7 +27,9 @@ class ProposalBatcherTest {
     private final List<Input.Proposed> given = new ArrayList<>();
     private final List<Waiter> lost = new ArrayList<>();
     private final ProposalBatcher proposals = new ProposalBatcher(
-            (kind, envelope) -> Envelope.stamp(envelope, MILLIS), input -> given.add((Input.Proposed) input));
+            (kind, envelope) -> Envelope.stamp(envelope, MILLIS),
+            envelope -> null,
+            input -> given.add((Input.Proposed) input));
 
     private static byte[] envelope(int number, int bytes) {
         return Envelope.command(new CommandId(1, number), 0, null, new byte[bytes]);

@@ -29,7 +29,6 @@ import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.EntryKind;
-import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import io.muster.wire.Call;
 import java.time.Duration;
@@ -50,7 +49,9 @@ class WriteRouterTest {
         SessionOpener sessions = new SessionOpener(
                 0, new NodeSessions(new SplittableRandom(1)), Duration.ofMinutes(10), () -> 0, NodeEnvironment.REAL);
         ProposalBatcher proposals = new ProposalBatcher(
-                (kind, envelope) -> Envelope.stamp(envelope, System.currentTimeMillis()), input -> {});
+                (kind, envelope) -> Envelope.stamp(envelope, System.currentTimeMillis()),
+                envelope -> null,
+                input -> {});
         MembershipCoordinator coordinator = new MembershipCoordinator(
                 0, node, input -> {}, () -> Assertions.fail("nobody leads here"), proposals::batched, seed);
         queue = new WriteQueue(node, new GroupStateMachine("g", new Numbered()), () -> uncommitted);
@@ -60,8 +61,7 @@ class WriteRouterTest {
                 new WriteRouter.LocalLog(queue, proposals),
                 sessions,
                 coordinator.placement(),
-                new CommandCompatibility(
-                        node, new Numbered(), new BulkCompatibility(node, () -> Membership.NONE, () -> false)),
+                new CommandCompatibility(node, new Numbered()),
                 seed);
         calls.leaderIs(LEADER, false, 0);
         return calls;

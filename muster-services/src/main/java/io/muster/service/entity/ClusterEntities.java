@@ -91,8 +91,7 @@ public interface ClusterEntities {
      * @param type the name of the entity type
      * @param id the id of the entity
      * @return false if the entity has no saved state
-     * @throws ServiceException if a stored call of the entity is due or running, or a member runs an older version of
-     *     Muster
+     * @throws ServiceException if a stored call of the entity is due or running
      */
     boolean deleteState(String type, String id);
 

@@ -2,7 +2,6 @@ package io.muster.service.internal;
 
 import io.muster.apply.NodeClock;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -16,13 +15,12 @@ final class ClockWriter<C> {
     private static final Duration REPEAT = Duration.ofSeconds(10);
 
     private final ServiceGroup<C, ?> group;
-    private final Function<GroupClock.Reading, Optional<C>> command;
+    private final Function<GroupClock.Reading, C> command;
     private final NodeClock clock;
     private int acceptances;
     private long repeatAt;
-    private boolean refused;
 
-    ClockWriter(ServiceGroup<C, ?> group, Function<GroupClock.Reading, Optional<C>> command) {
+    ClockWriter(ServiceGroup<C, ?> group, Function<GroupClock.Reading, C> command) {
         this.group = group;
         this.command = command;
         this.clock = LogClock.of(group.host());
@@ -36,10 +34,8 @@ final class ClockWriter<C> {
         long lead = clock.lead();
         if (group.leadingTerm() > 0 && (stored > 0 || lead > 0)) {
             boolean changed = lead > stored || lead < stored - 2 * GroupClock.SLACK || accepted != acceptances;
-            if ((changed && !refused) || !Waits.left(group.host(), repeatAt).isPositive()) {
-                refused = command.apply(new GroupClock.Reading(clock.timeOfDay(), accepted != acceptances))
-                        .map(set -> !group.callIfSupported(set))
-                        .orElse(false);
+            if (changed || !Waits.left(group.host(), repeatAt).isPositive()) {
+                group.call(command.apply(new GroupClock.Reading(clock.timeOfDay(), accepted != acceptances)));
                 repeatAt = Waits.deadline(group.host(), REPEAT);
             }
         }

@@ -3,8 +3,10 @@ package io.muster.service.internal;
 /**
  * Declares each command level above the first. A level is named after its main feature.
  *
- * <p>Each kind of group counts its own levels. A group reaches one when all members support it, and only then takes the
- * commands and follows the rules that the level adds. Entries that were written below a level replay as before.
+ * <p>Each kind of group counts its own levels. Its <em>floor</em> is its newest level in the previous release. Every member
+ * supports the floor, and {@link ServiceGroup} raises a group to it before this node's first command. Only apply
+ * therefore compares levels: a replay begins at level 1, and entries that were written below a level replay as before. A
+ * level above the floor waits until every member has the current format number.
  */
 public final class Levels {
     /** Every group: the state records each recovery from a backup or from one node. */
@@ -66,14 +68,17 @@ public final class Levels {
     /** Locks and schedules: runs that an orderly stop interrupts. */
     public static final int ORDERLY_STOPS = 8;
 
-    /** Shards and topics: strings with a lone surrogate, whichever members the leader has met. */
-    public static final int ALL_VALUES = 8;
-
     /** Locks: nodes that use one semaphore with different numbers of permits. */
     public static final int CHANGED_PERMITS = 8;
 
     /** Shards: entity states that an administrator imports. */
     public static final int IMPORTED_STATES = 8;
+
+    /** The floor of the shards, of the topics, and of the locks and schedules. */
+    public static final int FLOOR = 8;
+
+    /** The floor of the collections. */
+    public static final int COLLECTIONS_FLOOR = 7;
 
     private Levels() {}
 }

@@ -3,16 +3,16 @@ package io.muster.service.internal;
 import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.Host;
+import io.muster.MusterException;
 import io.muster.MusterNode;
-import io.muster.ServiceException;
+import io.muster.NoQuorumException;
+import io.muster.Outcome;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
-import io.muster.codes.ServiceCodes;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,23 +30,28 @@ public final class ServiceGroup<C, R> {
     private final ServiceState<C, R> state;
     private final WriteOptions defaults;
     private final boolean client;
-    private volatile @Nullable GroupUpgrader<C> upgrader;
+    private final Supplier<C> upgrade;
+    /** Whether this node has written the entry that raises the group to its floor. */
+    private volatile boolean raised;
+    /** The latest such entry that {@link #submit} has sent. Guarded by this. */
+    private CompletableFuture<?> raising = CompletableFuture.completedFuture(true);
+
     private volatile @Nullable Queries queries;
 
     /** What a group needs from its named queries. */
     public interface Queries {
-        /** Returns the command level by a linearizable read. */
-        int level(Duration timeout);
-
-        /** Returns the command level of the leader's replica, or empty if the leader does not answer. */
-        Optional<Integer> peekLevel();
-
         /** Releases the large results that clients have abandoned. */
         void forgetOld();
     }
 
-    /** Binds the handler of a group to the node that runs it. */
-    public ServiceGroup(MusterNode node, String name, ServiceState<C, R> state) {
+    /**
+     * Binds the handler of a group to the node that runs it.
+     *
+     * @param upgrade returns the command of the entry that raises the group to its {@linkplain Levels floor}. The
+     *     previous release must apply it, and a repetition must have no effect
+     */
+    public ServiceGroup(MusterNode node, String name, ServiceState<C, R> state, Supplier<C> upgrade) {
+        this.upgrade = upgrade;
         this.node = node;
         this.group = node.group(name);
         this.state = state;
@@ -54,37 +59,9 @@ public final class ServiceGroup<C, R> {
         this.defaults = WriteOptions.of(node.config().calls().writeTimeout());
     }
 
-    /**
-     * Starts to raise the group to the level of a command, and returns the action that stops it.
-     *
-     * @param upgrade a command of that level without an effect of its own
-     */
-    public Runnable startUpgrade(C upgrade) {
-        return startUpgrade(upgrade, null);
-    }
-
-    /** Like the other {@code startUpgrade}, and then writes {@code newest} once all members have the newest level. */
-    public Runnable startUpgrade(C upgrade, @Nullable C newest) {
-        GroupUpgrader<C> made = new GroupUpgrader<>(this, state, upgrade);
-        upgrader = made;
-        return made.start(newest);
-    }
-
-    /**
-     * Returns the command level that this replica has reached. A replica that is behind may report too low a level. A
-     * client may ask the leader, and reports too low a level if that does not answer.
-     */
+    /** Returns the command level that this replica has reached. */
     public int level() {
-        GroupUpgrader<C> known = upgrader;
-        return known != null && onClient() ? known.reportedLevel() : state.appliedLevel();
-    }
-
-    /** Returns the command level that the group has reached, by a linearizable read. */
-    public int currentLevel() {
-        GroupUpgrader<C> known = upgrader;
-        return known != null && client
-                ? known.currentLevel(node.config().calls().readTimeout())
-                : read(this::level);
+        return state.appliedLevel();
     }
 
     /** Returns whether this node has no replica, so that only a named query can read the group. */
@@ -100,11 +77,6 @@ public final class ServiceGroup<C, R> {
             queries = known;
         }
         return known;
-    }
-
-    /** Returns the named queries, through which a client asks the leader for the command level. */
-    Queries leader() {
-        return Objects.requireNonNull(queries, "the service has declared no query");
     }
 
     /** Releases the large results that clients have abandoned. */
@@ -153,25 +125,55 @@ public final class ServiceGroup<C, R> {
     /** Writes a command and waits for its reply. */
     public R call(C command, WriteOptions options) {
         WorkflowThread.forbid("a service");
-        GroupUpgrader<C> known = upgrader;
-        if (known != null) {
-            known.beforeWrite(options);
-            known.checkSupported(command, options);
-        }
-        return callAtAnyLevel(command, options);
+        reachFloor(options);
+        return state.reply(group.call(state.encodeToSubmit(command), options));
     }
 
-    /** Like {@link #call}, but returns false if a member may not support the command's level. */
-    public boolean callIfSupported(C command) {
-        try {
-            call(command);
-            return true;
-        } catch (ServiceException e) {
-            if (!e.code().equals(ServiceCodes.GROUP_LEVEL_TOO_LOW)) {
-                throw e;
+    /**
+     * Raises the group to its floor, unless this node knows that it has reached it. A node without a replica cannot
+     * know, so it writes that entry once.
+     */
+    void reachFloor(WriteOptions caller) {
+        if (!isAtFloor()) {
+            try {
+                var unused = group.call(state.encodeAtFloor(upgrade.get()), withoutIdentity(caller));
+            } catch (MusterException e) {
+                throw unsent(e);
             }
-            return false;
+            raised = true;
         }
+    }
+
+    /** Like {@link #reachFloor}, without waiting. Concurrent callers share one entry. */
+    private synchronized CompletableFuture<?> submitFloor(WriteOptions caller) {
+        if (raising.isDone()) {
+            raising = send(state.encodeAtFloor(upgrade.get()), withoutIdentity(caller))
+                    .handle((reply, failure) -> {
+                        if (failure != null) {
+                            throw failure.getCause() instanceof MusterException known
+                                    ? unsent(known)
+                                    : new CompletionException(failure);
+                        }
+                        raised = true;
+                        return true;
+                    });
+        }
+        return raising;
+    }
+
+    private boolean isAtFloor() {
+        return raised || state.isAtFloor();
+    }
+
+    private static WriteOptions withoutIdentity(WriteOptions caller) {
+        return WriteOptions.of(caller.timeout()).withForward(caller.forward());
+    }
+
+    /** Returns the failure of a command that was not sent. Its outcome is definite, even if that of the upgrade is not. */
+    private MusterException unsent(MusterException ofUpgrade) {
+        return ofUpgrade.outcome() == Outcome.DEFINITE
+                ? ofUpgrade
+                : new NoQuorumException(group.name() + " has not confirmed a write", Driver.IDLE, null);
     }
 
     /** Returns the lead of this replica's {@link GroupClock}. */
@@ -179,21 +181,22 @@ public final class ServiceGroup<C, R> {
         return state.clockLead();
     }
 
-    /** Like {@link #call}, without an attempt to raise the level first. */
-    R callAtAnyLevel(C command, WriteOptions options) {
-        WorkflowThread.forbid("a service");
-        return state.reply(group.call(state.encodeToSubmit(command), options));
-    }
-
     /** Writes a command without waiting. Callbacks of the future must not block. */
     public CompletableFuture<R> submit(C command) {
         return submit(command, defaults);
     }
 
-    /** Writes a command without waiting. Callbacks of the future must not block. */
+    /**
+     * Writes a command without waiting. Callbacks of the future must not block. Commands that are in flight together
+     * may be applied in any order.
+     */
     public CompletableFuture<R> submit(C command, WriteOptions options) {
         WorkflowThread.forbid("a service");
         byte[] bytes = state.encodeToSubmit(command);
+        return isAtFloor() ? send(bytes, options) : submitFloor(options).thenCompose(done -> send(bytes, options));
+    }
+
+    private CompletableFuture<R> send(byte[] bytes, WriteOptions options) {
         return host().system().withCallbacks(() -> group.submit(bytes, options)).thenApply(state::reply);
     }
 

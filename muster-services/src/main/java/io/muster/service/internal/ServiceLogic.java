@@ -26,10 +26,12 @@ public interface ServiceLogic<C, R> {
         return 1;
     }
 
-    /**
-     * Returns the level that introduced a command. The leader accepts the command only once all members support that
-     * level.
-     */
+    /** Returns the newest level that the previous release applies. See {@link Levels}. */
+    default int floor() {
+        return 1;
+    }
+
+    /** Returns the level that introduced a command. */
     default int level(C command) {
         return 1;
     }

@@ -6,7 +6,6 @@ import io.muster.ReadTimeoutException;
 import io.muster.Requests;
 import io.muster.service.internal.GroupQueries.Address;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 final class ServiceQueries implements ServiceGroup.Queries, GroupQueries.Replicas<ServiceGroup<?, ?>> {
     private final ServiceGroup<?, ?> service;
     private final GroupQueries<ServiceGroup<?, ?>> queries;
-    private final ServiceQuery<Boolean, Integer> level;
 
     private ServiceQueries(ServiceGroup<?, ?> service) {
         this.service = service;
         this.queries = new GroupQueries<>(
                 service.node(), "muster.query." + service.group().name(), Requests.OPEN_MAX / 8, this);
-        this.level = serve(GroupQuery.of("level", Boolean.class, Integer.class, (group, none) -> group.level()));
+        // Clients of the previous release ask for the level before they write.
+        var unused = serve(GroupQuery.of("level", Boolean.class, Integer.class, (group, none) -> group.level()));
         queries.start();
     }
 
@@ -32,16 +31,6 @@ final class ServiceQueries implements ServiceGroup.Queries, GroupQueries.Replica
     <A, T> ServiceQuery<A, T> serve(GroupQuery<ServiceGroup<?, ?>, A, T> query) {
         queries.serve(query);
         return new ServiceQuery<>(queries, query, service);
-    }
-
-    @Override
-    public int level(Duration timeout) {
-        return Objects.requireNonNull(level.read(Consistency.LINEARIZABLE, true, timeout));
-    }
-
-    @Override
-    public Optional<Integer> peekLevel() {
-        return level.peek(true);
     }
 
     @Override

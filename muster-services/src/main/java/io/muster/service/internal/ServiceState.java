@@ -3,8 +3,9 @@ package io.muster.service.internal;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
+import io.muster.MusterNode;
 import io.muster.apply.LeadingHandler;
-import io.muster.apply.UpgradedHandler;
+import io.muster.apply.NewerCommands;
 import io.muster.apply.UrgentCommands;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the sealed type of the commands
  * @param <R> the sealed type of the replies
  */
-public final class ServiceState<C, R> implements CommandHandler, LeadingHandler, UpgradedHandler, UrgentCommands {
+public final class ServiceState<C, R> implements CommandHandler, LeadingHandler, NewerCommands, UrgentCommands {
     private final String kind;
     private final ServiceLogic<C, R> logic;
     private final Tables tables;
@@ -56,7 +58,15 @@ public final class ServiceState<C, R> implements CommandHandler, LeadingHandler,
     }
 
     byte[] encode(C command) {
-        int level = logic.level(command);
+        return encode(command, logic.level(command));
+    }
+
+    /** Encodes a command so that it raises the group to its floor. */
+    byte[] encodeAtFloor(C command) {
+        return encode(command, logic.floor());
+    }
+
+    private byte[] encode(C command, int level) {
         try {
             return Packer.pack(out -> {
                 out.integer(level);
@@ -87,26 +97,38 @@ public final class ServiceState<C, R> implements CommandHandler, LeadingHandler,
         return (int) Math.max(1, publishedLevel);
     }
 
+    /** Returns whether this replica has reached the floor. Any thread may call it. */
+    boolean isAtFloor() {
+        return appliedLevel() >= logic.floor();
+    }
+
     @Override
-    public boolean allowsAllValues() {
-        return publishedLevel >= Levels.ALL_VALUES;
+    public boolean hasNewer() {
+        return logic.level() > supportedLevel();
+    }
+
+    @Override
+    public boolean isNewer(byte[] command) {
+        return (number(command) & 0x7f) > supportedLevel();
+    }
+
+    /** Returns the level that all members are known to support. */
+    private long supportedLevel() {
+        return Math.max(logic.floor(), publishedLevel);
+    }
+
+    /**
+     * Makes a node tell the previous release which level it supports. A node of that release asks before it raises a
+     * level.
+     */
+    public void announceLevel(MusterNode node) {
+        byte[] level = {(byte) logic.level()};
+        node.requests().serve("muster.level." + kind, body -> CompletableFuture.completedFuture(level.clone()));
     }
 
     @Override
     public long clockLead() {
         return publishedLead;
-    }
-
-    int levelOf(C command) {
-        return logic.level(command);
-    }
-
-    int newestLevel() {
-        return logic.level();
-    }
-
-    String kind() {
-        return kind;
     }
 
     private C decode(byte[] bytes) {
@@ -186,13 +208,10 @@ public final class ServiceState<C, R> implements CommandHandler, LeadingHandler,
         return command.length == 0 ? 0 : numberOf(command[0] & 0x7f);
     }
 
-    /**
-     * Returns whether the group has reached the level of a command number. Level 1 always counts as reached: a member
-     * that lacks it lacks the whole group, and need not be waited for.
-     */
+    /** Returns true: only the previous release compares the command numbers of a service. See {@link #isNewer}. */
     @Override
     public boolean hasApplied(int number) {
-        return (number & 0x7f) <= Math.max(1, publishedLevel);
+        return true;
     }
 
     @Override

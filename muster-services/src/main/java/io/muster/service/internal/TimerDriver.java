@@ -4,7 +4,6 @@ import io.muster.spi.ScreeningSubscriber;
 import io.muster.spi.Telemetry;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -81,10 +80,10 @@ public final class TimerDriver {
      * Starts the driver of a group.
      *
      * @param tick the command that fires the due timers
-     * @param setClock returns the command that sets the {@link GroupClock}, unless the group cannot take it yet
+     * @param setClock returns the command that sets the {@link GroupClock}
      */
     public static <C> TimerDriver start(
-            ServiceGroup<C, ?> group, C tick, Function<GroupClock.Reading, Optional<C>> setClock, Progress progress) {
+            ServiceGroup<C, ?> group, C tick, Function<GroupClock.Reading, C> setClock, Progress progress) {
         TimerDriver started =
                 new TimerDriver(group, () -> group.call(tick), new ClockWriter<>(group, setClock), progress);
         if (!group.onClient()) {
@@ -95,6 +94,10 @@ public final class TimerDriver {
 
     private Duration step() {
         group.forgetOldResults();
+        if (group.leadingTerm() > 0) {
+            // Nodes and clients of the previous release do not raise a group while a member is absent.
+            group.reachFloor(group.options());
+        }
         Instant now = LogClock.now(group.host());
         // The group must know of a lead before a tick, or its times of day would come early.
         clock.step();

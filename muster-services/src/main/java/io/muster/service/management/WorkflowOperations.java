@@ -86,8 +86,8 @@ public final class WorkflowOperations {
     }
 
     /**
-     * Returns an execution with its data. Values and stack traces are empty for a caller with the monitor role, and if
-     * the node runs an older version of Muster. The steps are read after the description, so they may be newer.
+     * Returns an execution with its data. Values and stack traces are empty for a caller with the monitor role.
+     * The steps are read after the description, so they may be newer.
      */
     public WorkflowDetails details(String type, String key) {
         Map<?, ?> run = endpoints.value(Map.class, Operation.WORKFLOWS_EXECUTION.with(type, key));

@@ -56,7 +56,6 @@ public interface ClusterSchedules {
      * application registers at its start returns with the next start of a node.
      *
      * @param name the name of the schedule
-     * @throws io.muster.ServiceException with {@code CONFLICT} while a member runs an older version of Muster
      */
     void delete(String name);
 }

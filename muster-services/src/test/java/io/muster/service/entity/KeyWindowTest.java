@@ -3,14 +3,19 @@ package io.muster.service.entity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.Preset;
+import io.muster.service.BelowFloor;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.testing.SimNodes;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Calls with a key, while {@code muster.idempotency.window} changes. */
 class KeyWindowTest {
@@ -35,18 +40,21 @@ class KeyWindowTest {
                 })
                 .onStart(node -> {
                     services.get(node.id()).attach(node);
-                    services.get(node.id())
-                            .entities()
-                            .register(EntityType.<Tally>builder("tally", Tally.class, self -> () -> {
-                                        int next = self.state(Integer.class).orElse(0) + 1;
-                                        self.save(next);
-                                        return next;
-                                    })
-                                    .build());
+                    register(services.get(node.id()));
                 })
                 .beforeStop(node -> services.get(node.id()).close());
         keys.forEach(builder::property);
         return builder.start();
+    }
+
+    private static void register(Services started) {
+        started.entities()
+                .register(EntityType.<Tally>builder("tally", Tally.class, self -> () -> {
+                            int next = self.state(Integer.class).orElse(0) + 1;
+                            self.save(next);
+                            return next;
+                        })
+                        .build());
     }
 
     private int count(String key) {
@@ -79,16 +87,24 @@ class KeyWindowTest {
     }
 
     @Test
-    void aRepetitionGetsTheFirstReplyAfterTheShardWasUpgraded() {
-        try (SimNodes sim = start("12h")) {
-            sim.crash("n3");
-            sim.runFor(Duration.ofSeconds(5));
+    void aRepetitionGetsTheFirstReplyAfterTheShardWasUpgraded(@TempDir Path directory) {
+        // The backup has one call with the key "first", from level 1.
+        MusterNode.Builder node = MusterNode.builder()
+                .preset(Preset.TESTING)
+                .nodeId("n1")
+                .host("127.0.0.1")
+                .port(0)
+                .dataDirectory(directory)
+                .property("muster.shards", "1")
+                .property("muster.idempotency.window", "12h")
+                .property(
+                        "muster.restore.from",
+                        BelowFloor.backup("level1-keyed-call").toString());
+        try (Services restored = Services.start(node, Service.ENTITIES)) {
+            services.put("n1", restored);
+            register(restored);
             assertEquals(1, count("first"));
-            assertEquals(1, sim.node("n1").metrics().get("muster_shard_level{group=\"muster-shard-0\"}"));
-            sim.restart("n3");
-            sim.runFor(Duration.ofSeconds(5));
-            assertEquals(8, sim.node("n1").metrics().get("muster_shard_level{group=\"muster-shard-0\"}"));
-            assertEquals(1, count("first"));
+            assertEquals(2, count("second"));
         }
     }
 }

@@ -280,13 +280,13 @@ class FullShardJobsTest {
     }
 
     @Test
-    void aWindowThatOlderMembersWouldDiscardIsRefused() {
+    void aLongWindowNeedsNoMemberThatIsLate() {
         cluster = new ServiceCluster(
                 1, Map.of("muster.shards", "1"), FullShardJobsTest::deploy, Service.WORKFLOWS, Service.ENTITIES);
         cluster.sim().crash("n3");
         pass(Duration.ZERO);
 
-        assertCode("MUSTER-0871", () -> services().workflows().start(Book.class, "long", 0));
+        assertTrue(services().workflows().start(Book.class, "long", 0).created());
         assertTrue(services().workflows().start(Page.class, "short", 1).created());
     }
 

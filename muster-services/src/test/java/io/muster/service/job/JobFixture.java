@@ -3,7 +3,6 @@ package io.muster.service.job;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
-import io.muster.service.sharding.internal.ShardLevels;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.StartOptions;
@@ -111,15 +110,6 @@ abstract class JobFixture {
     void open() {
         cluster = new ServiceCluster(1, properties, this::deploy, Service.WORKFLOWS);
         pass(4);
-    }
-
-    /** Opens a cluster whose only shard stays at a command level until n3 starts. */
-    void openAtLevel(int level) {
-        cluster = new ServiceCluster(1, properties, this::deploy, Service.WORKFLOWS);
-        cluster.sim().crash("n3");
-        pass(4);
-        ShardLevels.raise(cluster.on("n1").node(), 0, level);
-        pass(2);
     }
 
     private void deploy(Services services) {

@@ -2,11 +2,9 @@ package io.muster.service.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterException;
-import io.muster.ServiceException;
 import io.muster.service.LogLines;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.Backoff;
@@ -149,22 +147,6 @@ class RescheduleTest extends JobFixture {
         assertEquals(List.of("slow", "slow"), started());
         pass(30);
         assertEquals(List.of("slow", "slow", "a"), started());
-    }
-
-    @Test
-    void besideAnOlderMemberTheCallIsRefusedAndChangesNothing() {
-        properties.put("muster.shards", "1");
-        openAtLevel(7);
-        job().enqueue("k", Work.of("a", 0), in(60));
-        ServiceException refused = assertThrows(ServiceException.class, () -> move("b", 1));
-        assertTrue(refused.retryable() && refused.getMessage().contains("reschedule needs command level 8"));
-        assertEquals(WorkflowState.WAITING, stateOf("k"));
-
-        cluster.sim().restart("n3");
-        pass(5);
-        move("b", 1);
-        pass(70);
-        assertEquals(List.of("b"), started());
     }
 
     @Test

@@ -142,7 +142,7 @@ class ClientLocksTest extends ClientFixture {
     }
 
     @Test
-    void theFirstCommandOfALevelPassesWhileAKnownMemberIsDown() throws Exception {
+    void aReadLockNeedsNoMemberThatIsDown() throws Exception {
         sim.crash(sim.leader(GROUP));
         sim.runFor(TTL);
         assertTrue(on(CLIENT)

@@ -108,14 +108,8 @@ class ClusterReadWriteLockTest {
     }
 
     @Test
-    void readLocksWaitForAMemberWhoseReleaseIsUnknown() throws Exception {
+    void readLocksNeedNoMemberThatIsLate() throws Exception {
         sim.crash("n3");
-        lock("n1").writeLock().acquire(WAIT).close();
-        assertEquals(
-                "MUSTER-0814",
-                assertThrows(ServiceException.class, lock("n1").readLock()::tryAcquire)
-                        .code());
-        sim.restart("n3");
         assertTrue(lock("n1").readLock().acquire(WAIT).valid());
     }
 }

@@ -12,13 +12,11 @@ import io.muster.service.queue.Rate;
 import io.muster.spi.CommandHandler;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
@@ -32,7 +30,6 @@ class RateLimiterTest {
     private static final Duration LONG = Duration.ofHours(1);
 
     private final List<CommandHandler> handlers = new ArrayList<>();
-    private boolean announcesNoCommands;
 
     @AutoClose
     private final ServiceCluster cluster = new ServiceCluster(
@@ -40,19 +37,10 @@ class RateLimiterTest {
             Map.of(),
             handler -> {
                 handlers.add(handler);
-                return announcesNoCommands ? withoutCommands(handler) : handler;
+                return handler;
             },
             services -> {},
             Service.LOCKS);
-
-    /** Returns a handler whose node does not tell its peers which levels it supports. */
-    private static CommandHandler withoutCommands(CommandHandler handler) {
-        return (CommandHandler) Proxy.newProxyInstance(
-                CommandHandler.class.getClassLoader(),
-                new Class<?>[] {CommandHandler.class},
-                (proxy, method, arguments) ->
-                        method.getName().equals("commands") ? Set.of() : method.invoke(handler, arguments));
-    }
 
     private RateLimiter limiter(String node, String rate) {
         return cluster.on(node).locks().rateLimiter("partner", Rate.parse(rate));
@@ -199,32 +187,6 @@ class RateLimiterTest {
         assertTrue(limiter("n3", "20/10s").tryAcquire(12));
         cluster.sim().runFor(Duration.ofSeconds(12));
         assertFalse(saved().contains("partner"));
-    }
-
-    @Test
-    void whileAMemberIsUnknownANewPeriodIsServedWithinBothRates() {
-        assertTrue(limiter("n1", "10/2s").tryAcquire());
-        cluster.sim().crash("n3");
-        announcesNoCommands = true;
-        cluster.sim().restart("n3");
-        announcesNoCommands = false;
-        cluster.sim().runFor(Duration.ofSeconds(2));
-        cluster.sim().crash("n3");
-        cluster.sim().crash("n2");
-        cluster.sim().restart("n2");
-        cluster.sim().runFor(Duration.ofSeconds(10));
-        assertTrue(limiter("n1", "10/2s").tryAcquire(3));
-        assertTrue(limiter("n2", "120/m").tryAcquire());
-        assertFalse(limiter("n2", "120/m").tryAcquire());
-        assertEquals(
-                "MUSTER-0812",
-                assertThrows(ServiceException.class, limiter("n2", "1/m")::tryAcquire)
-                        .code());
-
-        cluster.sim().restart("n3");
-        cluster.sim().runFor(Duration.ofSeconds(15));
-        assertTrue(limiter("n1", "10/2s").tryAcquire());
-        assertTrue(limiter("n2", "120/m").tryAcquire(119));
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.muster.testing.host;
 
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
-import io.muster.apply.UpgradedHandler;
+import io.muster.apply.NewerCommands;
 import io.muster.apply.WorkSource;
 import io.muster.codec.RecentFailures;
 import io.muster.codec.view.StateObject;
@@ -34,7 +34,7 @@ final class WatchedHandler
                 ApplicationCode.Provider,
                 Inspectable,
                 Rewindable,
-                UpgradedHandler,
+                NewerCommands,
                 WorkSource,
                 RecentFailures.Provider {
     private final CommandHandler replica;
@@ -190,8 +190,13 @@ final class WatchedHandler
     }
 
     @Override
-    public boolean allowsAllValues() {
-        return replica instanceof UpgradedHandler service && service.allowsAllValues();
+    public boolean hasNewer() {
+        return replica instanceof NewerCommands service && service.hasNewer();
+    }
+
+    @Override
+    public boolean isNewer(byte[] command) {
+        return replica instanceof NewerCommands service && service.isNewer(command);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.muster.transport.Transport;
 import io.muster.transport.TransportConfig;
 import io.muster.wire.Call;
 import io.muster.wire.DirectCall;
+import io.muster.wire.FormatNumber;
 import io.muster.wire.FrameLimits;
 import io.muster.wire.Hello;
 import java.util.ArrayDeque;
@@ -105,6 +106,7 @@ final class SimTransport implements Transport {
                 0,
                 0,
                 me.schema(),
+                FormatNumber.CURRENT,
                 config.policy().info(peer, theirs));
     }
 

@@ -127,7 +127,7 @@ public final class ClusterErasure {
         }
         throw new RequestException(
                 RequestException.Reason.UNREACHABLE,
-                "this witness keeps its log, because " + member + " may lack its entries: start or upgrade " + member);
+                "this witness keeps its log, because " + member + " may lack its entries: start " + member);
     }
 
     private static byte[] encode(List<Erasure.Holder> holders) {
@@ -171,13 +171,13 @@ public final class ClusterErasure {
             return Json.as(Json.parse(new String(answer.resultNow(), StandardCharsets.UTF_8)), ErasureReport.class)
                     .holders();
         }
-        boolean older = done
+        boolean unserved = done
                 && answer.exceptionNow() instanceof RequestException failure
                 && failure.reason() == RequestException.Reason.NOT_SERVED;
         return List.of(whole(
                 member,
-                older
-                        ? "it is starting, runs an older version of Muster, or was started without Services: upgrade it"
+                unserved
+                        ? "it is starting, or was started without Services: repeat the erasure when it runs with them"
                         : "it has not answered: start it, or remove it and delete its data directory"));
     }
 

@@ -6,7 +6,6 @@ import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
 import io.muster.read.StaleReadException;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
@@ -210,7 +209,7 @@ record DataAccess(
             return update(key, DataCommand.Condition.ABSENT, Bytes.EMPTY, value, 0);
         }
         // Sends a large expected value as a hash, because two large values may not fit into one command.
-        return expected.size() > HASH_ABOVE && group.level() >= Levels.EXPIRY_BY_LOG
+        return expected.size() > HASH_ABOVE
                 ? update(key, DataCommand.Condition.SAME_HASH, expected.hash(), value, DataCommand.KEEP_TTL)
                 : update(key, DataCommand.Condition.EQUAL, expected, value, DataCommand.KEEP_TTL);
     }

@@ -19,7 +19,7 @@ sealed interface DataCommand {
     @Added(level = Levels.TIME_OF_DAY)
     record SetClock(GroupClock.Reading reading) implements DataCommand {}
 
-    /** Raises the group's command level to 2. */
+    /** Has no effect, and raises the group to the level of its entry. */
     @Added(level = Levels.EXPIRY_BY_LOG)
     record Upgrade() implements DataCommand {}
 

@@ -53,7 +53,6 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
             ServiceGroup<DataCommand, DataReply> group,
             DataSpace space,
             DataReads reads,
-            Runnable stopUpgrade,
             TimerDriver timers,
             Waiters waiters,
             Runnable unsubscribe,
@@ -81,7 +80,9 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
 
     @Override
     public void start(MusterNode node) {
-        ServiceGroup<DataCommand, DataReply> group = new ServiceGroup<>(node, DataState.GROUP, handler);
+        ServiceGroup<DataCommand, DataReply> group =
+                new ServiceGroup<>(node, DataState.GROUP, handler, DataCommand.Upgrade::new);
+        handler.announceLevel(node);
         SizeLimit limit = new SizeLimit(node, ServiceKeys.COLLECTIONS_MAX_BYTES, state.table()::bytes);
         if (!group.onClient()) {
             node.telemetry().gauge("muster_collections_bytes", state.table()::bytes);
@@ -100,12 +101,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                 group,
                 new DataSpace(group, state.table(), limit),
                 reads,
-                group.startUpgrade(new DataCommand.Upgrade()),
-                TimerDriver.start(
-                        group,
-                        new DataCommand.Tick(),
-                        reading -> Optional.of(new DataCommand.SetClock(reading)),
-                        stalls.timersOf(group)),
+                TimerDriver.start(group, new DataCommand.Tick(), DataCommand.SetClock::new, stalls.timersOf(group)),
                 waiters,
                 node.host().system().withCallbacks(() -> group.subscribe(onNotice, onReset)),
                 new CollectionGauges(node.telemetry(), state.table()),
@@ -118,7 +114,6 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
 
     @Override
     public void stop() {
-        running().stopUpgrade().run();
         running().timers().stop();
         running().waiters().stop();
         running().reads().feed().stop();

@@ -6,7 +6,6 @@ import io.muster.ReadTimeoutException;
 import io.muster.read.StaleReadException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceQuery;
@@ -95,7 +94,7 @@ final class DataReads {
         }
         String other = table.otherType(name, read.type());
         // A collection of another type blocks the name until all its entries have expired, so all are checked.
-        Set<Bytes> expired = read.expiry() == Expiry.BY_LOG && group.level() >= Levels.EXPIRY_BY_LOG
+        Set<Bytes> expired = read.expiry() == Expiry.BY_LOG
                 ? Set.of()
                 : table.expired(name, other == null ? read.query().only() : null, LogClock.now(group.host()));
         if (read.expiry() == Expiry.REFUSE && !expired.isEmpty()) {

@@ -13,7 +13,6 @@ import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
@@ -218,8 +217,8 @@ final class Delivery implements Activation.Job {
                 SqlOperation.digest(message.call().arguments(), leader.read(inboxes -> inboxes.state(to))),
                 0,
                 leader.recovery(),
-                leader.level() < Levels.JOBS_AND_RETRIES ? SqlOperation.Mode.UNRECORDED : SqlOperation.Mode.CHECKED,
-                leader.level() < Levels.EVICTION ? null : new StepOwner(StepOwner.ENTITY, to.type(), to.id(), ""));
+                SqlOperation.Mode.CHECKED,
+                new StepOwner(StepOwner.ENTITY, to.type(), to.id(), ""));
     }
 
     private InboxCommand threw(Throwable thrown) throws InterruptedException {

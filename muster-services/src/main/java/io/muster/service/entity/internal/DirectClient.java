@@ -138,20 +138,12 @@ final class DirectClient {
         byte[] body = NestedRequest.CODEC.encode(new NestedRequest.Send(id, request));
         CompletableFuture<byte[]> answer = shards.node().requests().send(node, NestedRequest.TOPIC, body, limit);
         NestedWait wait = new NestedWait(shards, turn, new NestedRequest.Call(request.shard(), to, id, false));
-        try {
-            DirectResponse response = wait.await(limit.plus(Driver.IDLE), pause -> response(answer, pause))
-                    .orElseThrow(() -> noResponse(node));
-            if (response instanceof DirectResponse.Withdrawn) {
-                wait.failIfWithdrawnHere();
-            }
-            return response;
-        } catch (RequestException e) {
-            if (e.reason() != RequestException.Reason.NOT_SERVED) {
-                throw e;
-            }
-            // The node runs a version of Muster that does not serve NestedRequest.TOPIC.
-            return sendPlain(node, request, limit);
+        DirectResponse response = wait.await(limit.plus(Driver.IDLE), pause -> response(answer, pause))
+                .orElseThrow(() -> noResponse(node));
+        if (response instanceof DirectResponse.Withdrawn) {
+            wait.failIfWithdrawnHere();
         }
+        return response;
     }
 
     private Optional<DirectResponse> response(CompletableFuture<byte[]> answer, Duration limit)

@@ -12,7 +12,6 @@ import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.SavedStates;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.ImportTarget;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardQuery;
@@ -107,7 +106,6 @@ public final class EntityImport implements ImportTarget<SavedStates.State> {
 
     private List<LineOutcome> merge(
             ShardId shard, List<SavedStates.State> states, boolean overwrite, @Nullable Commands commands) {
-        service.shards().requireLevel(shard, Levels.IMPORTED_STATES, "importing a state");
         InboxCommand.PutStates put = new InboxCommand.PutStates(states, overwrite);
         List<LineOutcome> planned = LineOutcome.parse(
                 Objects.requireNonNull(service.shards().read(shard, Consistency.LINEARIZABLE, PLAN, put)));

@@ -15,7 +15,6 @@ import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.MessageIds;
 import io.muster.service.internal.CallContexts;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.sharding.internal.PartClient;
@@ -74,16 +73,12 @@ final class EntityService implements ClusterEntities {
         return shards.layout().locate(model.shardGroup(id), model.type().name(), id);
     }
 
-    /**
-     * Returns the caller's context to send with a call, or null if it has none or the shard's command level is too low.
-     */
-    CallContexts.@Nullable Values context(ShardId shard) {
+    /** Returns the caller's context to send with a call, or null if it has none. */
+    CallContexts.@Nullable Values context() {
         WorkflowThread.forbid("an entity");
         SortedMap<String, String> values =
                 registry.contexts().capture(shards.node().telemetry().tracer());
-        return values.isEmpty() || !shards.awaitLevel(shard, Levels.JOBS_AND_RETRIES)
-                ? null
-                : new CallContexts.Values(values);
+        return values.isEmpty() ? null : new CallContexts.Values(values);
     }
 
     void checkOffers(EntityModel model, Class<?> api) {
@@ -180,7 +175,6 @@ final class EntityService implements ClusterEntities {
         boolean deleted = false;
         for (String group : shards.layout().groups()) {
             ShardId shard = shards.layout().locate(group, type, id);
-            shards.requireLevel(shard, Levels.JOBS_AND_RETRIES, "deleting a state");
             Inboxes.Receipt receipt = shards.call(shard, new InboxCommand.DeleteState(address), shards.options());
             if (receipt.equals(Inboxes.BUSY)) {
                 throw new ServiceException(

@@ -180,7 +180,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         if (!tell || !method.rpc().persisted()) {
             service.contexts().gate().beforeWait();
         }
-        CallContexts.Values context = service.context(shard);
+        CallContexts.Values context = service.context();
         if (!method.rpc().persisted()) {
             InboxCommand.Call call =
                     new InboxCommand.Call(address, method.name(), recorded.arguments(), callers, 0, context);

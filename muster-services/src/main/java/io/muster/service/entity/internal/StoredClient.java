@@ -14,7 +14,6 @@ import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.PartClient;
@@ -86,7 +85,7 @@ final class StoredClient {
         WriteOptions options = WriteOptions.of(timeout).withIdempotencyKey(stored);
         IdempotencyConflictException conflict = null;
         for (InboxCommand.Enqueue form :
-                forms(shard, enqueue.with(enqueue.call().with(enqueue.call().keepReply(), null)))) {
+                forms(enqueue.with(enqueue.call().with(enqueue.call().keepReply(), null)))) {
             try {
                 return shards.call(shard, form, enqueue.call().context(), options);
             } catch (IdempotencyConflictException e) {
@@ -102,17 +101,14 @@ final class StoredClient {
      * Returns the commands that may already be stored under this call's idempotency key, starting with the one to use
      * for a new call. There can be two, because at command level 1 a call carries its node's idempotency window.
      */
-    private List<InboxCommand.Enqueue> forms(ShardId shard, InboxCommand.Enqueue enqueue) {
+    private List<InboxCommand.Enqueue> forms(InboxCommand.Enqueue enqueue) {
         InboxCommand.Call call = enqueue.call();
         long keep = Replies.BRIEFLY
                 + shards.node().config().sessions().idempotencyWindow().toMillis();
         if (call.keepReply() != Replies.FOR_KEY_WINDOW || keep == Replies.FOR_KEY_WINDOW) {
             return List.of(enqueue);
         }
-        InboxCommand.Enqueue withWindow = enqueue.with(call.with(keep, null));
-        return shards.level(shard) >= Levels.JOBS_AND_RETRIES
-                ? List.of(enqueue, withWindow)
-                : List.of(withWindow, enqueue);
+        return List.of(enqueue, enqueue.with(call.with(keep, null)));
     }
 
     /** Stores a tell asynchronously. Unlike a call, a tell has only one stored form, because no reply is kept. */
@@ -159,9 +155,6 @@ final class StoredClient {
         Turn turn = Turn.current();
         if (turn != null && turn.message() != null && (reserve || turn.shard().equals(shard))) {
             return true;
-        }
-        if (shards.level(shard) < Levels.JOBS_AND_RETRIES) {
-            return false;
         }
         InboxQueries.Candidate candidate = new InboxQueries.Candidate(
                 call.to(), call.method(), LogClock.now(shards.node().host()).toEpochMilli());

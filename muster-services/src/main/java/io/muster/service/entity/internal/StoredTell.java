@@ -6,7 +6,6 @@ import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
-import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.ShardId;
 import java.util.List;
 import java.util.SortedMap;
@@ -52,7 +51,7 @@ public record StoredTell(
         var unused = service.stored()
                 .store(
                         shard,
-                        command(service, shard),
+                        command(),
                         key == null ? idempotencyKey : key,
                         "",
                         service.shards().options().timeout());
@@ -61,17 +60,15 @@ public record StoredTell(
     /** Begins to store the call in its shard. */
     CompletableFuture<Inboxes.Receipt> submit(EntityService service) {
         ShardId shard = shard(service);
-        return service.stored().submit(shard, command(service, shard), key);
+        return service.stored().submit(shard, command(), key);
     }
 
     private ShardId shard(EntityService service) {
         return service.shards().layout().locate(shardGroup, to.type(), to.id());
     }
 
-    private InboxCommand.Enqueue command(EntityService service, ShardId shard) {
-        CallContexts.Values values = context.isEmpty() || !service.shards().awaitLevel(shard, Levels.JOBS_AND_RETRIES)
-                ? null
-                : new CallContexts.Values(context);
+    private InboxCommand.Enqueue command() {
+        CallContexts.Values values = context.isEmpty() ? null : new CallContexts.Values(context);
         return new InboxCommand.Enqueue(
                 "", new InboxCommand.Call(to, method, arguments, List.of(), 0, values), delay, notBefore);
     }

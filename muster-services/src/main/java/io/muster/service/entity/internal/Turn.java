@@ -13,7 +13,6 @@ import io.muster.service.entity.internal.inbox.MessageIds;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.builds.Unreadable;
@@ -315,13 +314,10 @@ final class Turn {
         }
     }
 
-    /**
-     * Returns the ids passed to {@code called}, or null if there are none or the command level cannot drop their
-     * replies.
-     */
+    /** Returns the ids passed to {@code called}, or null if there are none. */
     @Nullable
     List<String> nested() {
-        return nested.isEmpty() || worker.leader().level() < Levels.JOBS_AND_RETRIES ? null : List.copyOf(nested);
+        return nested.isEmpty() ? null : List.copyOf(nested);
     }
 
     /** Adds a tell to the result of this persisted method, and returns its id. */

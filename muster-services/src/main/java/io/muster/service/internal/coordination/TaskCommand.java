@@ -66,7 +66,7 @@ public sealed interface TaskCommand extends CoordinationCommand {
     @Added(level = Levels.RATES_AND_TASKS)
     record Unregister(String name) implements TaskCommand {}
 
-    /** Raises the group to level 2. */
+    /** Has no effect, and raises the group to the level of its entry. */
     @Added(level = Levels.RATES_AND_TASKS)
     record Upgrade() implements TaskCommand {}
 }

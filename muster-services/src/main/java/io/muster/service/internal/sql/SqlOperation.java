@@ -42,10 +42,8 @@ public record SqlOperation(
         this(method, input, code, recovery, mode, null);
     }
 
-    /** How an operation is recorded and compared. */
+    /** How an operation is compared with a recorded one. */
     public enum Mode {
-        /** A member may be unable to read a header, so none is written. */
-        UNRECORDED,
         /** The input may differ between attempts, as long as no recovery lies between them. */
         UNCHECKED_INPUT,
         CHECKED
@@ -73,9 +71,6 @@ public record SqlOperation(
 
     /** Returns the content of the row for an outcome. */
     Bytes stored(Bytes outcome) {
-        if (mode == Mode.UNRECORDED) {
-            return outcome;
-        }
         byte[] named = owner == null ? new byte[0] : owner.encoded();
         ByteBuffer row = ByteBuffer.allocate(HEADER_BYTES + (owner == null ? 0 : 1 + named.length) + outcome.size())
                 .put(MARKER)

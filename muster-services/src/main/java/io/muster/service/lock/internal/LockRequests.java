@@ -158,7 +158,7 @@ final class LockRequests {
                         : acquire,
                 options);
         if (reply instanceof CoordinationReply.Conflict other && other.permits() > 1 && request.permits() > 1) {
-            reply = sendMixed(acquire, options).orElse(reply);
+            reply = group.call(new LockCommand.AcquireMixed(acquire), options);
         }
         if (reply instanceof CoordinationReply.Stale) {
             keeper.lose(lease);
@@ -182,18 +182,6 @@ final class LockRequests {
                             + request.permits() + ": use the same number everywhere, or another name");
         }
         return false;
-    }
-
-    /** Repeats a request beside another number of permits. Returns empty if a member does not support that. */
-    private Optional<CoordinationReply> sendMixed(LockCommand.Acquire acquire, WriteOptions options) {
-        try {
-            return Optional.of(group.call(new LockCommand.AcquireMixed(acquire), options));
-        } catch (ServiceException e) {
-            if (!e.code().equals(ServiceCodes.GROUP_LEVEL_TOO_LOW)) {
-                throw e;
-            }
-            return Optional.empty();
-        }
     }
 
     /** Returns whether the claim was granted in time. */

@@ -25,7 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -35,10 +34,6 @@ import java.util.stream.Stream;
 
 /** The routes below {@code workflows}. */
 record WorkflowRoutes(Supplier<Services> services) {
-
-    /** The codes by which an engine says that it cannot show the data of an execution. */
-    private static final Set<String> NO_DETAILS =
-            Set.of(ServiceCodes.SHARD_LEVEL_TOO_LOW, ServiceCodes.NOT_ON_TEMPORAL);
 
     /** The values of the parameter {@code action}. */
     private enum Bulk {
@@ -168,7 +163,7 @@ record WorkflowRoutes(Supplier<Services> services) {
         try {
             return execution.details();
         } catch (ServiceException e) {
-            if (!NO_DETAILS.contains(e.code())) {
+            if (!e.code().equals(ServiceCodes.NOT_ON_TEMPORAL)) {
                 throw e;
             }
             List<WorkflowDetails.Step> steps =

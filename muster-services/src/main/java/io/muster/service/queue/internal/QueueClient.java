@@ -7,7 +7,6 @@ import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.queue.QueueLimits;
@@ -158,8 +157,8 @@ public final class QueueClient implements Queues {
      * may not have stored yet.
      */
     private QueueState.@Nullable Settings settings(String queue) {
-        client.requireLevel(home(Names.checkQueue(queue)), Levels.JOBS_AND_RETRIES, "a queue");
-        QueueState.Settings stored = client.read(home(queue), Consistency.LINEARIZABLE, SETTINGS, queue);
+        QueueState.Settings stored =
+                client.read(home(Names.checkQueue(queue)), Consistency.LINEARIZABLE, SETTINGS, queue);
         QueueLimits configured = config.limits().get(queue);
         return stored != null || configured == null ? stored : new QueueState.Settings(configured, null, false);
     }
@@ -167,7 +166,6 @@ public final class QueueClient implements Queues {
     private TicketTable.Load load(String queue) {
         TicketTable.Load sum = TicketTable.Load.NONE;
         for (ShardId shard : client.layout().of(ShardId.DEFAULT_GROUP)) {
-            client.requireLevel(shard, Levels.JOBS_AND_RETRIES, "a queue");
             sum = sum.plus(Objects.requireNonNull(client.read(shard, Consistency.LINEARIZABLE, load, queue)));
         }
         return sum;
@@ -185,7 +183,6 @@ public final class QueueClient implements Queues {
     public List<QueueStatus> list() {
         Set<String> names = new TreeSet<>(config.limits().keySet());
         for (ShardId shard : client.layout().of(ShardId.DEFAULT_GROUP)) {
-            client.requireLevel(shard, Levels.JOBS_AND_RETRIES, "a queue");
             names.addAll(Objects.requireNonNull(client.read(shard, Consistency.LINEARIZABLE, NAMES, true))
                     .names());
         }
@@ -253,7 +250,6 @@ public final class QueueClient implements Queues {
 
     private void call(String queue, QueueCommand command) {
         ShardId home = home(Names.checkQueue(queue));
-        client.requireLevel(home, Levels.JOBS_AND_RETRIES, "a queue");
         QueueCommand.Reply reply = client.call(home, command, client.options());
         QueueLimits configured = config.limits().get(queue);
         if (reply == QueueCommand.Reply.UNKNOWN && configured != null) {

@@ -2,7 +2,6 @@ package io.muster.service.queue.internal;
 
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.stalls.DueWork;
 import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.queue.QueueLimits;
@@ -63,9 +62,6 @@ final class QueueWorker implements PartWorker {
 
     @Override
     public void scan() {
-        if (leader.level() < Levels.JOBS_AND_RETRIES) {
-            return;
-        }
         List<QueueCommand> missing = new ArrayList<>();
         Set<String> waiting = leader.read(state -> {
             configured.forEach((queue, limits) -> {

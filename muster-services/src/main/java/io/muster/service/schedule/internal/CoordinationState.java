@@ -47,6 +47,11 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
     }
 
     @Override
+    public int floor() {
+        return Levels.FLOOR;
+    }
+
+    @Override
     public int level(CoordinationCommand command) {
         if (command instanceof TaskCommand.Stopping) {
             return Levels.ORDERLY_STOPS;

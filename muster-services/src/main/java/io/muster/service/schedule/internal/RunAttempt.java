@@ -85,7 +85,7 @@ final class RunAttempt extends TaskContext implements ScheduledRun {
         }
         group.host().start("muster-stopping-" + name(), () -> {
             try {
-                group.callIfSupported(new TaskCommand.Stopping(tenure.hold().name(), token(), run));
+                group.call(new TaskCommand.Stopping(tenure.hold().name(), token(), run));
             } catch (MusterException e) {
                 Driver.LOG.log(Level.DEBUG, () -> "the stop of schedule '" + name() + "' was not recorded: " + e);
             } finally {

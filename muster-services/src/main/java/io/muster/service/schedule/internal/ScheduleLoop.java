@@ -2,11 +2,8 @@ package io.muster.service.schedule.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterException;
-import io.muster.apply.NodeClock;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.GroupClock;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
@@ -135,7 +132,7 @@ final class ScheduleLoop {
         if (unfinished != null) {
             recover(unfinished, view);
         } else if (!view.progress().times().equals(schedule.toString())
-                || (group.level() >= Levels.RATES_AND_TASKS && !view.fromEnd().equals(Optional.of(fromEnd)))) {
+                || !view.fromEnd().equals(Optional.of(fromEnd))) {
             redeclare(view);
         } else if (view.control().triggered() != 0) {
             runTriggered(view);
@@ -191,10 +188,7 @@ final class ScheduleLoop {
                 }
             }
         }
-        write(
-                group.level() >= Levels.RATES_AND_TASKS
-                        ? new TaskCommand.Redeclare(name, token, schedule.toString(), fromEnd, now.toEpochMilli())
-                        : new TaskCommand.Declare(name, token, schedule.toString()));
+        write(new TaskCommand.Redeclare(name, token, schedule.toString(), fromEnd, now.toEpochMilli()));
     }
 
     /** Repeats a run that an earlier holder of the lock has begun and not ended, or records it as lost or skipped. */
@@ -271,12 +265,6 @@ final class ScheduleLoop {
     }
 
     private boolean skip(Instant first, Backlog backlog) throws InterruptedException {
-        if (group.level() < Levels.TIME_OF_DAY
-                && Duration.between(first, backlog.lastSkipped()).toMillis() > NodeClock.WRONG_MILLIS) {
-            // The clock may be wrong. Only at that level does the group remember the period, and can return to it.
-            group.callIfSupported(new TaskCommand.SetClock(
-                    new GroupClock.Reading(LogClock.of(group.host()).timeOfDay(), false)));
-        }
         return write(new TaskCommand.Skipped(
                 name,
                 token,

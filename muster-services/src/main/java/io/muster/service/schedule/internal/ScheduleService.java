@@ -4,7 +4,6 @@ import io.muster.MusterException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.CallContexts;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
@@ -271,12 +270,6 @@ public final class ScheduleService implements ClusterSchedules {
     @Override
     public void delete(String name) {
         String stored = existing(name);
-        if (group.currentLevel() < Levels.RATES_AND_TASKS) {
-            throw new ServiceException(
-                    ServiceCodes.TASK_NOT_REMOVED,
-                    ServiceException.Reason.CONFLICT,
-                    "the schedule '" + name + "' was not removed: upgrade all members first");
-        }
         Campaign own = campaigns.get(stored);
         group.call(new TaskCommand.Unregister(stored));
         if (own != null) {

@@ -3,7 +3,6 @@ package io.muster.service.schedule.internal;
 import io.muster.Consistency;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
@@ -89,15 +88,11 @@ public final class TaskInventory {
                     ServiceException.Reason.NOT_FOUND,
                     "there is no " + what + " '" + name + "': use a name from the list of tasks");
         }
-        if (group.level() < Levels.RATES_AND_TASKS
-                || !(group.call(new TaskCommand.Forget(stored)) instanceof CoordinationReply.Done)) {
+        if (!(group.call(new TaskCommand.Forget(stored)) instanceof CoordinationReply.Done)) {
             throw new ServiceException(
                     ServiceCodes.TASK_NOT_REMOVED,
                     ServiceException.Reason.CONFLICT,
-                    "the " + what + " '" + name + "' was not removed: "
-                            + (group.level() < Levels.RATES_AND_TASKS
-                                    ? "upgrade all members first"
-                                    : "stop the nodes that declare it first"));
+                    "the " + what + " '" + name + "' was not removed: stop the nodes that declare it first");
         }
     }
 }

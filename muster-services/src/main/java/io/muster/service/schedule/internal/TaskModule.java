@@ -20,7 +20,6 @@ import io.muster.spi.CommandHandler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles the services of the group {@code muster-locks}: locks, singletons and schedules. */
@@ -38,7 +37,6 @@ public final class TaskModule implements ServiceModule, ProblemSource {
             SingletonService singletons,
             ScheduleService schedules,
             TaskInventory inventory,
-            Runnable stopUpgrade,
             TimerDriver timers) {}
 
     /** Creates the module, which runs the application's code in the scope of the given contexts. */
@@ -56,20 +54,15 @@ public final class TaskModule implements ServiceModule, ProblemSource {
     @Override
     public void start(MusterNode node) {
         ServiceGroup<CoordinationCommand, CoordinationReply> group =
-                new ServiceGroup<>(node, CoordinationState.GROUP, handler);
-        Runnable stopUpgrade = group.startUpgrade(new TaskCommand.Upgrade());
+                new ServiceGroup<>(node, CoordinationState.GROUP, handler, TaskCommand.Upgrade::new);
+        handler.announceLevel(node);
         LockService locks = new LockService(group, state.locks(), contexts, transaction);
         running = new Running(
                 locks,
                 new SingletonService(group, state, locks, contexts),
                 new ScheduleService(group, state, locks, contexts, stalls),
                 new TaskInventory(group, state),
-                stopUpgrade,
-                TimerDriver.start(
-                        group,
-                        new TaskCommand.Tick(),
-                        reading -> Optional.of(new TaskCommand.SetClock(reading)),
-                        stalls.timersOf(group)));
+                TimerDriver.start(group, new TaskCommand.Tick(), TaskCommand.SetClock::new, stalls.timersOf(group)));
         var unused = stalls.watch(running().schedules()::stalls);
         unused = stalls.watch(locks::stalls);
     }
@@ -112,7 +105,6 @@ public final class TaskModule implements ServiceModule, ProblemSource {
     public void stop() {
         running().locks().stop();
         running().schedules().stop();
-        running().stopUpgrade().run();
         running().timers().stop();
     }
 }

@@ -1,7 +1,6 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.IdempotencyConflictException;
-import io.muster.service.internal.Levels;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
@@ -14,10 +13,6 @@ import java.util.UUID;
  * <p>A mark is an idempotency key of the execution's shard, so it is counted and expires like any other.
  */
 public final class DeletionMarks {
-    /**
-     * The shards, which store the marks. One below {@code Levels.EVICTION} releases no idempotency key, so it needs no
-     * marks.
-     */
     private final Shards shards;
 
     private volatile boolean enabled;
@@ -33,7 +28,7 @@ public final class DeletionMarks {
 
     /** Records a deletion. Call this before the deletion itself. */
     public void mark(ShardId shard, String type, String key) {
-        if (enabled && shards.level(shard, Levels.EVICTION) >= Levels.EVICTION) {
+        if (enabled) {
             String mark = markOf(type, key);
             // First remove the key that isTaken() or an earlier mark may have left, which would expire too soon.
             shards.call(shard, new ShardCommand.ReleaseKeys(List.of(mark)), shards.options());
@@ -49,9 +44,7 @@ public final class DeletionMarks {
      * the given idempotency key. That idempotency key is then spent. The check costs a write and stores a key.
      */
     public boolean isUnguarded(ShardId shard, String type, String key, String idempotencyKey) {
-        return shards.level(shard, Levels.EVICTION) >= Levels.EVICTION
-                && isTaken(shard, markOf(type, key))
-                && !isTaken(shard, idempotencyKey);
+        return isTaken(shard, markOf(type, key)) && !isTaken(shard, idempotencyKey);
     }
 
     /**

@@ -3,7 +3,6 @@ package io.muster.service.sharding.internal;
 import io.muster.CommandRejectedException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.internal.stalls.WorkKind;
 import java.time.Duration;
@@ -139,9 +138,7 @@ final class OutboxRelay {
         }
         boolean advanced = done.value() > route.received || route.sentBytes > 0;
         route.received = done.value();
-        return advanced
-                ? null
-                : "the target waits for letters that a recovery has lost; this ends when all members are upgraded";
+        return advanced ? null : "the target waits for letters that a recovery has lost";
     }
 
     private @Nullable ShardCommand next(ShardId target, Route route) {
@@ -153,7 +150,7 @@ final class OutboxRelay {
         int size = letter.body().size();
         int from = route.splitLetter == batch.first() ? route.sentBytes : 0;
         route.sentBytes = 0;
-        if (size <= route.batchBytes || shards.local(source, ShardState::currentLevel) < Levels.JOBS_AND_RETRIES) {
+        if (size <= route.batchBytes) {
             return batch;
         }
         int to = Math.min(size, from + route.batchBytes);

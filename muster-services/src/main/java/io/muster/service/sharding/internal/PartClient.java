@@ -5,10 +5,8 @@ import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
-import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.CallContexts;
-import io.muster.service.internal.Levels;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -97,10 +95,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return shards.full().untilBudget(shard, bytes);
     }
 
-    /**
-     * Returns the usage of a shard, wherever it is. Below command level 4, the result has only the size of the local
-     * replica.
-     */
+    /** Returns the usage of a shard, wherever it is. */
     public ShardUsage usage(ShardId shard, Consistency level) {
         awaitReadable(shard);
         return shards.usages().read(shard, level);
@@ -112,61 +107,12 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
                 shard, bytes - shards.maxBytes(shard) / 8, options().timeout());
     }
 
-    /**
-     * Returns a command level that a shard has reached, or 1 if none is known. A result of 2 or more may be cached, and
-     * so lower than the current level.
-     */
-    public int level(ShardId shard) {
-        awaitReadable(shard);
-        return shards.level(shard, Levels.JOBS_AND_RETRIES);
-    }
-
-    /** Returns whether a shard is known to have a command level, without waiting for an upgrade. */
-    public boolean hasLevel(ShardId shard, int level) {
-        awaitReadable(shard);
-        return shards.level(shard, level) >= level;
-    }
-
-    /** Returns whether a shard has a command level. This node's first calls wait some seconds for the upgrade. */
-    public boolean awaitLevel(ShardId shard, int level) {
-        verify(shard.group());
-        awaitReadable(shard);
-        return shards.awaitLevel(shard, level);
-    }
-
-    /** Throws {@link ServiceException} unless a shard has the command level that a feature needs. */
-    public void requireLevel(ShardId shard, int level, String feature) {
-        if (!awaitLevel(shard, level)) {
-            throw new ServiceException(
-                    ServiceCodes.SHARD_LEVEL_TOO_LOW,
-                    ServiceException.Reason.UNAVAILABLE,
-                    feature + " needs command level " + level + ", and " + shard.name()
-                            + " reaches it only when all members have"
-                            + " run this version of Muster together: start or upgrade the others");
-        }
-    }
-
-    /** Waits for a shard's upgrade to this build's command level, if it is about to happen. */
-    public void awaitDueUpgrade(ShardId shard) {
-        awaitReadable(shard);
-        shards.upgrader().awaitIfDue(shard);
-    }
-
-    /** Raises a shard to a command level. The caller must know that all members support it. */
-    public void raiseLevel(ShardId shard, int level) {
-        if (!hasLevel(shard, level)) {
-            shards.call(shard, ShardUpgrader.command(shards, level), options());
-        }
-    }
-
     /** Writes a command as a caller, without a leader's fencing token, and waits for its reply. */
     public R call(ShardId shard, C command, WriteOptions options) {
         return call(shard, command, null, options);
     }
 
-    /**
-     * Like the other {@code call}, with a context that may differ when the call is repeated. It needs command level 2.
-     */
+    /** Like the other {@code call}, with a context that may differ when the call is repeated. */
     public R call(ShardId shard, C command, CallContexts.@Nullable Values context, WriteOptions options) {
         shards.verify(shard.group(), options.timeout());
         return part.reply(
@@ -178,7 +124,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return submit(shard, command, null, options);
     }
 
-    /** Like the other {@code submit}, with a context. It needs command level 2. */
+    /** Like the other {@code submit}, with a context. */
     public CompletableFuture<R> submit(
             ShardId shard, C command, CallContexts.@Nullable Values context, WriteOptions options) {
         shards.verify(shard.group(), options.timeout());

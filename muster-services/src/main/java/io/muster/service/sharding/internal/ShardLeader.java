@@ -5,10 +5,7 @@ import io.muster.CommandRejectedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.MusterNode;
-import io.muster.codec.msgpack.MarkedText;
-import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.internal.stalls.DueWork;
@@ -90,14 +87,6 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     /** Returns the token, which is larger than that of every earlier leader of this shard. */
     public long token() {
         return tenure.token();
-    }
-
-    /**
-     * Returns the shard's command level, which only grows. A command or an {@code @Added} component
-     * of a later level must not be written before the shard has reached that level.
-     */
-    public int level() {
-        return tenure.level();
     }
 
     /** Returns whether a version without command level 4 may have led the shard at a log time. */
@@ -184,25 +173,15 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return part.reply(tenure.write(new ShardCommand.Run(part.name(), token(), part.encode(command))));
     }
 
-    /** Throws {@link CommandRejectedException} if this leader or a later one may refuse a command for its content. */
+    /** Throws {@link CommandRejectedException} if a command exceeds {@code muster.limits.command-size}. */
     public void requireFits(C command) {
-        Bytes encoded = part.encode(command);
-        int size = encoded.size() + RUN_OVERHEAD;
+        int size = part.encode(command).size() + RUN_OVERHEAD;
         int limit = node().config().limits().commandSize();
         if (size > limit) {
             throw new CommandRejectedException(
                     CommandRejectedException.Reason.TOO_LARGE,
                     "the outcome needs " + size + " bytes, and muster.limits.command-size is " + limit
                             + ": return and save less, or raise that limit",
-                    null);
-        }
-        // Handshakes do not suffice: the next leader may have to record this outcome without having met all members.
-        if (MarkedText.mayBeIn(encoded.array())
-                && tenure.shards().local(shard(), ShardState::currentLevel) < Levels.ALL_VALUES) {
-            throw new CommandRejectedException(
-                    CommandRejectedException.Reason.NOT_ENCODABLE,
-                    "the outcome has a string with a lone surrogate or a Locale without a language tag, which a member"
-                            + " may be too old to read: upgrade and start all members",
                     null);
         }
     }

@@ -7,7 +7,6 @@ import io.muster.codes.ServiceCodes;
 import io.muster.config.HeapBudget;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Evictable;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.Waits;
@@ -75,11 +74,11 @@ public final class ShardModule implements ServiceModule, ProblemSource, Evictabl
         boolean client = node.config().client();
         Shards shards = new Shards(node, layout);
         Map<String, ShardRunner> runners = new LinkedHashMap<>();
-        ShardUpgrader upgrader = shards.upgrader();
+        handlers.values().iterator().next().announceLevel(node);
         handlers.forEach((id, handler) -> {
             shards.add(id, Objects.requireNonNull(states.get(id)), handler);
             if (!client) {
-                runners.put(id.name(), new ShardRunner(shards, id, factories, upgrader, stalls));
+                runners.put(id.name(), new ShardRunner(shards, id, factories, stalls));
             }
         });
         ShardBalancer balancer = new ShardBalancer(shards, runners.values(), stalls.waiting());
@@ -145,9 +144,7 @@ public final class ShardModule implements ServiceModule, ProblemSource, Evictabl
     /** Begins to remove idempotency keys that no caller can send again. If that fails, they stay for their window. */
     public void releaseKeys(ShardId shard, List<String> keys) {
         Shards shards = started().shards();
-        if (shards.level(shard, Levels.EVICTION) >= Levels.EVICTION) {
-            var unused = shards.submit(shard, new ShardCommand.ReleaseKeys(keys), shards.options());
-        }
+        var unused = shards.submit(shard, new ShardCommand.ReleaseKeys(keys), shards.options());
     }
 
     /**

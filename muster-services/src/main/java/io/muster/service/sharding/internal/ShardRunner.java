@@ -31,7 +31,6 @@ final class ShardRunner {
     private final Shards shards;
     private final ShardId id;
     private final Map<String, Function<ShardTenure, PartWorker>> factories;
-    private final ShardUpgrader upgrader;
     private final Stalls stalls;
     private final Driver driver;
     private final ArrayDeque<Long> toWithdraw = new ArrayDeque<>();
@@ -45,14 +44,8 @@ final class ShardRunner {
 
     private record Running(ShardTenure tenure, TimerDriver timers, OutboxRelay relay, Map<String, Worker> workers) {}
 
-    ShardRunner(
-            Shards shards,
-            ShardId id,
-            Map<String, Function<ShardTenure, PartWorker>> factories,
-            ShardUpgrader upgrader,
-            Stalls stalls) {
+    ShardRunner(Shards shards, ShardId id, Map<String, Function<ShardTenure, PartWorker>> factories, Stalls stalls) {
         this.stalls = stalls;
-        this.upgrader = upgrader;
         this.shards = shards;
         this.id = id;
         this.factories = factories;
@@ -133,18 +126,15 @@ final class ShardRunner {
             }
             return begin(term) ? Duration.ZERO : Duration.ofMillis(50);
         }
-        upgrader.step(now.tenure());
-        if (shards.awaitsUpgrade(id)) {
-            return Duration.ofMillis(50);
-        }
+        shards.space(id).logLimits();
         warnIfNearlyFull();
         for (var factory : factories.entrySet()) {
             if (!now.workers().containsKey(factory.getKey())) {
                 startWorker(now, factory.getKey(), factory.getValue().apply(now.tenure()));
             }
         }
-        // Only running work and a pending upgrade need frequent steps. Any other work wakes the driver.
-        boolean idle = now.tenure().idle() && now.tenure().level() >= ShardState.LEVEL;
+        // Only running work needs frequent steps. Any other work wakes the driver.
+        boolean idle = now.tenure().idle();
         return Waits.min(now.relay().step(), idle ? Driver.IDLE : WHILE_LEADING);
     }
 

@@ -2,7 +2,6 @@ package io.muster.service.sharding.internal;
 
 import io.muster.config.HeapBudget;
 import io.muster.service.internal.Evictable;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.SizeLimit;
 import io.muster.service.internal.config.ServiceKeys;
@@ -39,7 +38,6 @@ final class ShardSpace {
     private Optional<Evictable> measureLocked() {
         long now = LogClock.now(shards.node().host()).toEpochMilli();
         long bytes = state.bytes();
-        int level = state.currentLevel();
         long evictable = state.usage(0, now).evictable();
         long spare = Math.min(evictable, state.spareBytes(now));
         long retained = Math.clamp(bytes - spare - HeapBudget.GROUP_BYTES_MIN, 0, evictable - spare);
@@ -52,24 +50,25 @@ final class ShardSpace {
                 ? Optional.of(new Evictable(
                         (long) (cost * spare),
                         (long) (cost * retained),
-                        (cut, alsoRetained) -> evict(level, bytes - (long) (cut / cost), alsoRetained)))
+                        (cut, alsoRetained) -> evict(bytes - (long) (cut / cost), alsoRetained)))
                 : Optional.empty();
     }
 
-    private void evict(int level, long maxBytes, boolean alsoRetained) {
-        if (shards.leadingTerm(state.id()) == 0) {
-            return;
-        }
-        if (level >= Levels.ONE_BUDGET) {
+    private void evict(long maxBytes, boolean alsoRetained) {
+        if (shards.leadingTerm(state.id()) != 0) {
             write(new ShardCommand.Evict(maxBytes, alsoRetained));
-        } else if (level >= Levels.WORK_FROM_WRITES) {
-            write(new ShardCommand.SetLimit(maxBytes + 1));
-            write(new ShardCommand.SetLimit(limit.ceiling()));
         }
     }
 
-    /** Logs the derived limit while the shard is near it, so that apply knows when it is full. For the leader. */
-    void logLimit() {
+    /**
+     * Logs this node's idempotency window, and its derived limit while the shard is near it, so that apply knows when
+     * it is full. For the leader.
+     */
+    void logLimits() {
+        long window = shards.node().config().sessions().idempotencyWindow().toMillis();
+        if (window > 0 && shards.local(state.id(), ShardState::keyWindow) != window) {
+            write(new ShardCommand.SetKeyWindow(window));
+        }
         long max = limit.maxBytes();
         long wanted = state.publishedBytes >= max - max / 8 ? max : limit.ceiling();
         long logged = shards.local(state.id(), ShardState::evictsAt);

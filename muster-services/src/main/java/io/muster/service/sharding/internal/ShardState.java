@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * leaders, and the state of each {@code ShardPart}.
  */
 final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
-    /** The command level to which this build upgrades the shards automatically. */
-    static final int LEVEL = Levels.ONE_BUDGET;
-
     /**
      * The bits by which a recovery's number is shifted left to give {@code numberFloor}. That leaves room for a billion
      * numbers for each second between two recoveries.
@@ -112,7 +109,12 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     @Override
     public int level() {
-        return LEVEL;
+        return Levels.ONE_BUDGET;
+    }
+
+    @Override
+    public int floor() {
+        return Levels.FLOOR;
     }
 
     /**
@@ -377,8 +379,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     /** Returns the next letters for a target that has received all up to the number {@code confirmed}. */
     ShardCommand.Relay batch(ShardId target, long confirmed, int maxBytes) {
         long first = outbox.next(target, confirmed);
-        boolean afterGap = currentLevel() >= Levels.JOBS_AND_RETRIES && first != confirmed + 1;
-        return new ShardCommand.Relay(id, first, outbox.batch(target, confirmed, maxBytes), afterGap);
+        return new ShardCommand.Relay(id, first, outbox.batch(target, confirmed, maxBytes), first != confirmed + 1);
     }
 
     ShardOutbox outbox() {

@@ -23,7 +23,6 @@ final class ShardTenure {
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean draining;
     private volatile boolean attempted;
-    private volatile int level = 1;
     // Whether a thread has started since the last call of idle(), and the result of that call. Guarded by this.
     private boolean worked;
     private boolean idle;
@@ -55,14 +54,6 @@ final class ShardTenure {
 
     long token() {
         return token;
-    }
-
-    int level() {
-        return level;
-    }
-
-    void level(int value) {
-        level = value;
     }
 
     /** Returns whether this node still leads the shard in this term. Once false, the result stays false. */

@@ -2,7 +2,6 @@ package io.muster.service.sharding.internal;
 
 import io.muster.Consistency;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import java.util.Map;
@@ -37,10 +36,6 @@ final class ShardUsages {
 
     /** Returns the usage of a shard wherever it is. A local read may be a second old on a node without a replica. */
     ShardUsage read(ShardId id, Consistency level) {
-        // Use the local replica, because the leader of a shard below this level may not know the query.
-        if (shards.level(id, Levels.EVICTION) < Levels.EVICTION) {
-            return peek(id);
-        }
         boolean holds = shards.holds(id);
         Known known = holds || level != Consistency.LOCAL ? null : remote.get(id);
         if (known != null && Waits.left(shards.node().host(), known.until()).isPositive()) {

@@ -1,6 +1,5 @@
 package io.muster.service.sharding.internal;
 
-import io.muster.ApplyContext;
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.GroupException;
@@ -13,6 +12,8 @@ import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
 import io.muster.config.ClusterKeys;
+import io.muster.platform.SecretSource;
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceGroup;
@@ -49,12 +50,9 @@ final class Shards {
             ShardQuery.ofState("shard", "count", Boolean.class, Integer.class, (state, none) -> state.shards());
     private static final ShardQuery<Boolean, Integer> LEVEL =
             ShardQuery.ofState("shard", "level", Boolean.class, Integer.class, (state, none) -> state.currentLevel());
-    private static final Duration UPGRADE_WAIT = Duration.ofSeconds(10);
 
     private final MusterNode node;
     private final DeletionMarks deletions = new DeletionMarks(this);
-    private final Map<ShardId, Long> upgradeDeadlines = new ConcurrentHashMap<>();
-    private final Map<ShardId, Integer> knownLevels = new ConcurrentHashMap<>();
     private final ShardLayout layout;
 
     private final FullShards full;
@@ -69,7 +67,6 @@ final class Shards {
     private final boolean client;
     private final ShardQueries queries;
     private final ShardUsages usages;
-    private final ShardUpgrader upgrader;
     private final ShardQuery<Boolean, Long> charged;
     private volatile boolean stopping;
 
@@ -93,13 +90,17 @@ final class Shards {
         this.usages = new ShardUsages(this);
         this.charged = ShardQuery.ofState("shard", "bytes", Boolean.class, Long.class, (state, none) -> charged(state));
         queries.serve(charged);
+        // The previous release asks for the level before it writes.
         queries.serve(LEVEL);
-        this.upgrader = new ShardUpgrader(this);
         this.full = new FullShards(this);
     }
 
-    ShardUpgrader upgrader() {
-        return upgrader;
+    private ShardCommand upgrade() {
+        // The next leader logs its own setting. Until then, a client's must not evict results.
+        return new ShardCommand.Upgrade(
+                Levels.FLOOR,
+                client || keepsResults(),
+                Bytes.of(((SecretSource) node.host().system()).newSecret()));
     }
 
     boolean stopping() {
@@ -155,58 +156,6 @@ final class Shards {
     }
 
     /**
-     * Returns a command level that a shard has reached. It queries the shard only if the cached level is below {@code
-     * wanted}.
-     */
-    int level(ShardId id, int wanted) {
-        int known = knownLevels.getOrDefault(id, 1);
-        if (known >= wanted) {
-            return known;
-        }
-        try {
-            // A client waits for the answer. It knows no level at first, and too low a guess would drop the components
-            // of a command that need a higher one.
-            Duration limit = client ? options.timeout() : Duration.ZERO;
-            int level = Objects.requireNonNull(queries.read(id, Consistency.LOCAL, LEVEL, true, limit));
-            return knownLevels.merge(id, level, Math::max);
-        } catch (ServiceException oldOrAbsentLeader) {
-            return known;
-        }
-    }
-
-    /**
-     * Returns whether work should wait for command level 2. A recovered shard of level 1 can reuse the numbers of its
-     * letters to other shards, which then discard them as duplicates. The wait is short, because a member may lack
-     * level 2.
-     */
-    boolean awaitsUpgrade(ShardId id) {
-        if (peek(id, ShardState::currentLevel, Levels.RECOVERIES) >= Levels.RECOVERIES || !recovered(id)) {
-            return false;
-        }
-        long deadline = upgradeDeadlines.computeIfAbsent(id, first -> Waits.deadline(node.host(), UPGRADE_WAIT));
-        return Waits.left(node.host(), deadline).isPositive();
-    }
-
-    /**
-     * Returns whether a shard has a command level. This node's first calls wait some seconds for the upgrade, because a
-     * new cluster reaches the level within moments.
-     */
-    boolean awaitLevel(ShardId id, int level) {
-        while (level(id, level) < level) {
-            long deadline = upgradeDeadlines.computeIfAbsent(id, first -> Waits.deadline(node.host(), UPGRADE_WAIT));
-            if (!Waits.left(node.host(), deadline).isPositive()) {
-                return false;
-            }
-            Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
-        }
-        return true;
-    }
-
-    private boolean recovered(ShardId id) {
-        return ApplyContext.recoveryOf(node.glance(id.name()).term()) > 0;
-    }
-
-    /**
      * Returns whether a shard has room for {@code more} bytes. A size from another node is cached for a second, and
      * reused only if it leaves room.
      */
@@ -252,7 +201,7 @@ final class Shards {
                 new Replica(
                         state,
                         new ShardSpace(this, state),
-                        new ServiceGroup<>(node, id.name(), handler),
+                        new ServiceGroup<>(node, id.name(), handler, this::upgrade),
                         new ConcurrentHashMap<>()));
     }
 
@@ -336,9 +285,7 @@ final class Shards {
         return TimerDriver.start(
                 replica(id).group(),
                 new ShardCommand.Tick(),
-                reading -> replica(id).group().level() >= Levels.TIME_OF_DAY
-                        ? Optional.of(new ShardCommand.SetClock(reading))
-                        : Optional.empty(),
+                ShardCommand.SetClock::new,
                 stalls.timersOf(replica(id).group()));
     }
 
@@ -455,10 +402,6 @@ final class Shards {
         while (recorded(group) == 0 && Waits.left(node.host(), deadline).isPositive()) {
             Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
         }
-        while (layout.of(group).stream().anyMatch(this::delaysCallers)
-                && Waits.left(node.host(), deadline).isPositive()) {
-            Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
-        }
         int recorded = recorded(group);
         if (recorded == 0) {
             throw new ServiceException(
@@ -479,14 +422,6 @@ final class Shards {
                             + recorded + ": set " + key + "=" + recorded + " and restart the node");
         }
         verified.add(group);
-    }
-
-    private boolean delaysCallers(ShardId id) {
-        try {
-            return awaitsUpgrade(id);
-        } catch (NotReadyException replaying) {
-            return recovered(id);
-        }
     }
 
     /** Returns the estimated size of a shard on this node, 0 if it holds none. */

@@ -4,8 +4,6 @@ import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterNode;
-import io.muster.ServiceException;
-import io.muster.codes.ServiceCodes;
 import io.muster.config.HeapBudget;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventPosition;
@@ -19,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /**
  * Moves the events and the work of one group from its outbox to one destination. Only the group's leader sends them.
@@ -27,10 +24,6 @@ import java.util.Set;
  */
 final class EventRelay {
     private static final Duration WHILE_WAITING = Duration.ofMillis(100);
-
-    /** The refusals that precede any delivery. */
-    private static final Set<String> NOTHING_SENT =
-            Set.of(ServiceCodes.GROUP_LEVEL_TOO_LOW, ServiceCodes.SHARD_LEVEL_TOO_LOW);
 
     private final MusterNode node;
     private final Group group;
@@ -126,9 +119,6 @@ final class EventRelay {
                     events.get(destination.deliver(target, events) - 1).position();
             perhapsArrived = last.index();
             outbox.after(target, last);
-        } catch (ServiceException e) {
-            perhapsArrived = NOTHING_SENT.contains(e.code()) ? 0 : perhapsArrived;
-            throw e;
         } finally {
             sent.merge(target, perhapsArrived, Math::max);
         }

@@ -26,10 +26,7 @@ sealed interface TopicCommand {
 
     /** Removes about {@code bytes} of the messages from position {@code first} on, if no consumer needs them. */
     @Added(level = Levels.ONE_BUDGET)
-    record Evict(String topic, long first, long bytes) implements TopicCommand {
-        /** Only raises the group's level, because no topic has this name. */
-        static final Evict NOTHING = new Evict("", 0, 0);
-    }
+    record Evict(String topic, long first, long bytes) implements TopicCommand {}
 
     record Retain(String topic, String type, Retention retention) implements TopicCommand {}
 
@@ -51,7 +48,7 @@ sealed interface TopicCommand {
     @Added(level = Levels.TIME_OF_DAY)
     record SetClock(GroupClock.Reading reading) implements TopicCommand {}
 
-    /** Raises the group to level 2. */
+    /** Has no effect, and raises the group to the level of its entry. */
     @Added(level = Levels.LARGE_EVENTS)
     record Upgrade() implements TopicCommand {}
 

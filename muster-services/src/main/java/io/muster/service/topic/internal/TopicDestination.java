@@ -5,7 +5,6 @@ import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventPosition;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.WriteScope;
 import java.lang.System.Logger.Level;
@@ -66,7 +65,6 @@ final class TopicDestination implements Destination {
             typeCheck.accept(target);
         }
         List<TopicCommand.Event> events = target.work() == null ? ascending(target, waiting) : waiting;
-        events = topics.level() >= Levels.RETURNING_GROUPS ? events : untimed(target, events);
         while (events.size() > 1 && !topics.fits(relay(target, events))) {
             events = events.subList(0, events.size() / 2);
         }
@@ -89,20 +87,6 @@ final class TopicDestination implements Destination {
         throw refusal;
     }
 
-    /** Returns events in the form that older members store, unless the topic would then skip them. */
-    private List<TopicCommand.Event> untimed(EventOutbox.Target target, List<TopicCommand.Event> events) {
-        EventPosition last = topics.read(() -> tables.relayed(target.topic(), source(target)));
-        EventPosition first = events.getFirst().position();
-        if (first.supersedes(last) && !first.follows(last)) {
-            // Throws unless all members support the level.
-            var unused = topics.call(TopicCommand.Evict.NOTHING);
-            return events;
-        }
-        return events.stream()
-                .map(event -> new TopicCommand.Event(event.position().with(0, 0), event.value()))
-                .toList();
-    }
-
     /** Raises each log time that an operator has set back. The topic would take its event for a repetition. */
     private List<TopicCommand.Event> ascending(EventOutbox.Target target, List<TopicCommand.Event> events) {
         EventPosition last = topics.read(() -> tables.relayed(target.topic(), group));
@@ -121,11 +105,10 @@ final class TopicDestination implements Destination {
     private TopicReply sendInPieces(EventOutbox.Target target, TopicCommand.Event event) {
         int size = event.value().size();
         int room = topics.room(piece(target, event, size, size)) - LENGTH_BYTES;
-        if (room < 1 || topics.level() < Levels.LARGE_EVENTS) {
+        if (room < 1) {
             return TopicReply.refused(
                     TopicReply.Kind.TOO_LARGE,
-                    "an event of " + size + " bytes exceeds muster.limits.command-size: raise it"
-                            + (room < 1 ? "" : ", or upgrade all members"));
+                    "an event of " + size + " bytes exceeds muster.limits.command-size: raise it");
         }
         TopicReply reply = TopicReply.DONE;
         for (int at = 0; at < size && reply.kind() == TopicReply.Kind.DONE; at += room) {

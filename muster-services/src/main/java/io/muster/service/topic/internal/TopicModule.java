@@ -69,16 +69,14 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
 
     @Override
     public synchronized void start(MusterNode node) {
-        ServiceGroup<TopicCommand, TopicReply> group = new ServiceGroup<>(node, TopicState.GROUP, handler);
+        ServiceGroup<TopicCommand, TopicReply> group =
+                new ServiceGroup<>(node, TopicState.GROUP, handler, TopicCommand.Upgrade::new);
+        handler.announceLevel(node);
         Consumers consumers = new Consumers(locks.get(), new HandlerScope(contexts), stalls);
         TransientHub hub = new TransientHub(node, new HandlerScope(contexts));
         onStop.addAll(List.of(
-                group.startUpgrade(new TopicCommand.Upgrade(), TopicCommand.Evict.NOTHING),
-                TimerDriver.start(
-                        group,
-                        new TopicCommand.Tick(),
-                        reading -> Optional.of(new TopicCommand.SetClock(reading)),
-                        stalls.timersOf(group))::stop,
+                TimerDriver.start(group, new TopicCommand.Tick(), TopicCommand.SetClock::new, stalls.timersOf(group))
+                        ::stop,
                 group.subscribe(consumers::onNotice, consumers::wakeAll),
                 consumers::stop,
                 hub::stop));

@@ -8,7 +8,6 @@ import io.muster.scope.AcceptedWork;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Evictable;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceQuery;
@@ -66,7 +65,7 @@ final class TopicSpace {
     /** Publishes messages, and returns the offset of the first. */
     long publish(String topic, String type, List<Bytes> values) {
         TopicReply reply = append(topic, values, max -> new TopicCommand.Publish(topic, type, values, max));
-        if (reply.kind() == TopicReply.Kind.FULL && AcceptedWork.consumes(topic) && evicts()) {
+        if (reply.kind() == TopicReply.Kind.FULL && AcceptedWork.consumes(topic)) {
             // The topic gets room only when this consumer returns.
             reply = group.call(
                     new TopicCommand.Republish(new TopicCommand.Publish(topic, type, values, withReserve())));
@@ -152,10 +151,6 @@ final class TopicSpace {
                 8 * HeapBudget.GROUP_BYTES_MIN, HeapBudget.of(group.node()).total()));
     }
 
-    private boolean evicts() {
-        return group.level() >= Levels.ONE_BUDGET;
-    }
-
     /** Reports the replica's size to the budget, and returns what each topic can give up. */
     List<Evictable> measure() {
         List<Evictable> holders = group.local(this::holders);
@@ -165,7 +160,7 @@ final class TopicSpace {
 
     private List<Evictable> holders() {
         List<Evictable> holders = new ArrayList<>();
-        if (limit.isDerived() && evicts()) {
+        if (limit.isDerived()) {
             long reserve = reserve();
             tables.topics
                     .rows()

@@ -50,6 +50,11 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
     }
 
     @Override
+    public int floor() {
+        return Levels.FLOOR;
+    }
+
+    @Override
     public int level(TopicCommand command) {
         return switch (command) {
             case TopicCommand.SetClock it -> Levels.TIME_OF_DAY;

@@ -3,7 +3,6 @@ package io.muster.service.work.internal;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.service.internal.CallContexts;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.StartReceiver;
 import io.muster.service.internal.problems.Findings;
@@ -21,7 +20,6 @@ import io.muster.service.queue.Queues;
 import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.queue.internal.QueueConfig;
 import io.muster.service.queue.internal.QueueState;
-import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardModule;
 import io.muster.service.sharding.internal.ShardPart;
 import io.muster.service.topic.internal.ChangeSource;
@@ -107,7 +105,6 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
         catalog.attach(new WorkflowMonitor(node, catalog, stalls));
         QueueClient queues = new QueueClient(shards, queueConfig, JournalState.PART);
         JournalEngine builtIn = new JournalEngine(shards.client(JournalState.PART), catalog, sql, queues);
-        catalog.useSecretsIf(this::supportsSecrets);
         WorkflowEngine engine = choice.open(builtIn, node, catalog, sql);
         workflows.attach(engine);
         StoredScheduleClient schedules = new StoredScheduleClient(shards, catalog, jobs, builtIn::checkRoom, stalls);
@@ -137,14 +134,6 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
     public void relay(String group, ChangeSource source) {
         started().backlogs().add(group, source, started().receiver());
         catalog.contexts().useWriteBacklogs(started().backlogs());
-    }
-
-    /** The level of any shard proves what all members support, also while one of them is absent. */
-    private boolean supportsSecrets() {
-        var client = shards.client(JournalState.PART);
-        ShardId first = new ShardId(ShardId.DEFAULT_GROUP, 0);
-        client.awaitDueUpgrade(first);
-        return client.hasLevel(first, Levels.RUN_SECRETS);
     }
 
     private Started started() {

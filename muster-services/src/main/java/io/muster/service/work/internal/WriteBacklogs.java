@@ -2,7 +2,6 @@ package io.muster.service.work.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterNode;
-import io.muster.RequestException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.PendingStarts;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -74,13 +72,8 @@ final class WriteBacklogs implements PendingStarts {
         }
         CompletableFuture<Boolean> answer = node.requests()
                 .send(leader, topic(group), execution.getBytes(StandardCharsets.UTF_8), Driver.IDLE)
-                .handle((bytes, failure) -> failure == null ? bytes.length > 0 : !isFromOlderNode(failure));
+                .handle((bytes, failure) -> failure != null || bytes.length > 0);
         return !Waits.doneUninterruptibly(node.host(), answer, Driver.IDLE) || answer.join();
-    }
-
-    private static boolean isFromOlderNode(Throwable failure) {
-        return (failure instanceof CompletionException ? failure.getCause() : failure) instanceof RequestException known
-                && known.reason() == RequestException.Reason.NOT_SERVED;
     }
 
     @Override

@@ -37,7 +37,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,7 +56,6 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     private final Set<Class<?>> implementations = ConcurrentHashMap.newKeySet();
     private final CallContexts contexts;
     private volatile @Nullable WorkflowMonitor monitor;
-    private volatile BooleanSupplier secretsSupported = () -> false;
 
     private volatile boolean complete;
     private volatile Set<String> declared = workflows.keySet();
@@ -84,14 +82,9 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         return waiting;
     }
 
-    /** Sets the test of whether all members draw a run's random values from its secret. */
-    public void useSecretsIf(BooleanSupplier supported) {
-        secretsSupported = supported;
-    }
-
-    /** Returns a secret for an execution on an external engine, or null while a member may ignore it. */
-    public @Nullable Bytes newSecret(Host host) {
-        return secretsSupported.getAsBoolean() ? Bytes.of(((SecretSource) host.system()).newSecret()) : null;
+    /** Returns a secret for an execution on an external engine. */
+    public Bytes newSecret(Host host) {
+        return Bytes.of(((SecretSource) host.system()).newSecret());
     }
 
     /** Returns the context carriers of this node. */

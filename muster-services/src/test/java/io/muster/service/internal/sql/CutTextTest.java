@@ -1,13 +1,10 @@
 package io.muster.service.internal.sql;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.muster.CommandRejectedException;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
-import io.muster.service.entity.DeadLetterException;
 import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
@@ -98,8 +95,8 @@ class CutTextTest {
         registry.register(Noting.class, WorkflowOptions.named("noting"), () -> new Noting(steps));
     }
 
-    /** Starts a cluster, loses one member after or before the upgrade of its groups, and restarts the others. */
-    private ServiceCluster withAbsentMember(boolean upgraded) {
+    /** Starts a cluster, loses one member before its groups have a leader, and restarts the others. */
+    private ServiceCluster withAbsentMember() {
         ServiceCluster cluster = new ServiceCluster(
                 1,
                 Map.of("muster.shards", "1"),
@@ -107,8 +104,7 @@ class CutTextTest {
                 Service.ENTITIES,
                 Service.WORKFLOWS,
                 Service.COLLECTIONS);
-        // The members meet long before they elect a leader, which would upgrade its group.
-        cluster.sim().runFor(upgraded ? Duration.ofSeconds(10) : Duration.ofMillis(100));
+        cluster.sim().runFor(Duration.ofMillis(100));
         cluster.sim().ids().forEach(cluster.sim()::crash);
         cluster.sim().restart("n1");
         cluster.sim().restart("n2");
@@ -122,22 +118,8 @@ class CutTextTest {
     }
 
     @Test
-    void sqlIsRolledBackIfAMemberMayNotReadItsOutcome() throws Exception {
-        try (ServiceCluster cluster = withAbsentMember(false)) {
-            Services services = cluster.on("n1");
-            assertThrows(
-                    CommandRejectedException.class, () -> services.workflows().start(Noting.class, "cut", CUT));
-            assertThrows(
-                    DeadLetterException.class,
-                    services.entities().of(Notes.class).get("a")::add);
-            assertEquals(WorkflowState.FAILED, outcomeOfStep(services));
-            assertEquals(0, rows());
-        }
-    }
-
-    @Test
     void theLevelOfAShardVouchesForAnAbsentMember() throws Exception {
-        try (ServiceCluster cluster = withAbsentMember(true)) {
+        try (ServiceCluster cluster = withAbsentMember()) {
             Services services = cluster.on("n1");
             assertEquals(CUT, services.entities().of(Notes.class).get("a").add());
             assertEquals(WorkflowState.COMPLETED, outcomeOfStep(services));
@@ -147,7 +129,7 @@ class CutTextTest {
 
     @Test
     void oneGroupVouchesForAnother() {
-        try (ServiceCluster cluster = withAbsentMember(true)) {
+        try (ServiceCluster cluster = withAbsentMember()) {
             var map = cluster.on("n1").collections().map("texts", String.class, String.class);
             map.put("a", CUT);
             assertEquals(CUT, map.get("a"));

@@ -37,8 +37,7 @@ class SqlOperationTest {
 
     @Test
     void aRowOfLevel1HasNoHeaderAndCountsOnlyIfItIsNewerThanTheRecovery() {
-        SqlOperation level1 = new SqlOperation(1, 2, 3, RECOVERY, Mode.UNRECORDED);
-        assertEquals(OUTCOME, level1.stored(OUTCOME));
+        SqlOperation level1 = new SqlOperation(1, 2, 3, RECOVERY, Mode.CHECKED);
         assertEquals(ACCEPTED, level1.outcomeIn(new EffectTables.Effect(OUTCOME, RECOVERY * 1000), "key"));
         assertInstanceOf(
                 SqlSteps.Foreign.class, level1.outcomeIn(new EffectTables.Effect(OUTCOME, RECOVERY * 1000 - 1), "key"));

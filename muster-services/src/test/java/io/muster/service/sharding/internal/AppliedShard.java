@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.service.LogEntry;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +24,7 @@ public final class AppliedShard<P extends PartLogic<C, R>, C, R> {
 
     /** Raises the shard to the newest command level. */
     public void upgrade() {
-        upgrade(ShardState.LEVEL);
+        upgrade(Levels.FLOOR);
     }
 
     /** Raises the shard to a command level. */

@@ -5,6 +5,7 @@ import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
 import io.muster.wire.ClusterId;
+import io.muster.wire.FormatNumber;
 import io.muster.wire.FrameKind;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.Hello;
@@ -122,6 +123,7 @@ public record Garbage(int silent) implements Nemesis {
                 300,
                 3_000,
                 0,
+                FormatNumber.CURRENT,
                 HandshakeInfo.NONE);
         ByteBuffer frame = HelloCodec.encode(hello, FrameKind.HELLO);
         byte[] bytes = new byte[frame.remaining()];

@@ -6,7 +6,6 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.problems.Findings;
@@ -49,8 +48,6 @@ public final class StoredScheduleClient implements StoredSchedules {
 
     /** The maximum length of a schedule's name. It leaves room for the time that an occurrence's key appends. */
     private static final int NAME_MAX = 200;
-
-    private static final String FEATURE = "a stored schedule";
 
     private static final int CORRECTION_BYTES = 1000;
     private static final ShardQuery<String, ScheduleState.Row> FIND =
@@ -142,9 +139,7 @@ public final class StoredScheduleClient implements StoredSchedules {
             throw new IllegalArgumentException("'" + Names.shown(name, 40)
                     + "' is not a name for a stored schedule: use at most " + NAME_MAX + " characters");
         }
-        ShardId shard = client.layout().locate(ShardId.DEFAULT_GROUP, SHARD_TYPE, name);
-        client.requireLevel(shard, Levels.JOBS_AND_RETRIES, FEATURE);
-        return shard;
+        return client.layout().locate(ShardId.DEFAULT_GROUP, SHARD_TYPE, name);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.Consistency;
-import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.WorkflowInfo;
@@ -73,9 +72,6 @@ public record JobList(JournalEngine engine, PartClient<JournalState, JournalComm
         List<Entry> all = new ArrayList<>();
         List<Entry> ends = new ArrayList<>();
         for (ShardId shard : engine.shards()) {
-            if (client.examine(shard, replica -> true).isEmpty()) {
-                client.requireLevel(shard, Levels.MOVED_JOBS, "a list of the jobs in another node's shard");
-            }
             JournalQueries.JobRows answer =
                     Objects.requireNonNull(client.read(shard, Consistency.LINEARIZABLE, JournalQueries.JOBS, search));
             ValueText text = new ValueText(engine.catalog(), answer.sensitive());

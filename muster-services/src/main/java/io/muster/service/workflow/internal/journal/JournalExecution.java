@@ -4,7 +4,6 @@ import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
@@ -14,7 +13,6 @@ import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowSearch;
-import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.BulkActions;
 import io.muster.service.workflow.internal.Refusals;
 import io.muster.service.workflow.internal.StoredExecution;
@@ -71,9 +69,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             if (found.info().state().closed() || !left.isPositive()) {
                 return found;
             }
-            if (serial == null
-                    && key.type().startsWith(WorkflowType.JOB_PREFIX)
-                    && client.hasLevel(shard(), Levels.TIME_OF_DAY)) {
+            if (serial == null && key.type().startsWith(WorkflowType.JOB_PREFIX)) {
                 // Chooses the run once, so that later refreshes do not prolong the wait.
                 serial = client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.AWAITED, key);
             }
@@ -160,9 +156,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         RetryInspection inspection = new RetryInspection(engine, client, key, slot, anew).inspect();
         engine.room().forReopening(shard(), key);
         inspection.explanations().forEach(explain -> engine.call(explain.key(), explain));
-        // Below command level 4 a plain retry suffices, because it already gives the steps new idempotency keys.
-        boolean own = anew && client.awaitLevel(shard(), Levels.EVICTION);
-        engine.call(key, own ? new JournalCommand.RetryAnew(key, slot) : new JournalCommand.Retry(key, slot));
+        engine.call(key, anew ? new JournalCommand.RetryAnew(key, slot) : new JournalCommand.Retry(key, slot));
     }
 
     @Override
@@ -173,10 +167,6 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     /** First cancels the ancestors that the search also selects, as cancelling their child would make them fail. */
     @Override
     public void cancelOnce(WorkflowInfo info, WorkflowSearch search) {
-        if (!client.awaitLevel(shard(), Levels.EVICTION)) {
-            cancelBelowEvictionLevel(info);
-            return;
-        }
         Deque<RunKey> line = new ArrayDeque<>(List.of(key));
         for (RunKey above = BulkActions.isChild(info) ? selectedParent(key, search) : null;
                 above != null;
@@ -187,7 +177,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             // With ancestors the reply is ignored: their cancellation may already have closed this execution.
             if (line.size() == 1) {
                 engine.call(each, new JournalCommand.CancelOnce(each));
-            } else if (client.awaitLevel(engine.shard(each), Levels.EVICTION)) {
+            } else {
                 client.call(engine.shard(each), new JournalCommand.CancelOnce(each), client.options());
             }
         }
@@ -204,23 +194,9 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
                         new JournalQueries.Candidate(parent.serial(), search));
     }
 
-    private void cancelBelowEvictionLevel(WorkflowInfo info) {
-        if (BulkActions.isChild(info)) {
-            throw Refusals.unfit(
-                    key.type(),
-                    key.key(),
-                    "is a child, which a bulk cancellation could cancel twice below command level 4:"
-                            + " cancel its parent or it alone, or finish the upgrade");
-        }
-        if (!info.cancelRequested() || info.state() == WorkflowState.PARKED) {
-            cancel();
-        }
-    }
-
     @Override
     public void restart() {
         WorkflowType code = engine.catalog().workflow(key.type());
-        client.requireLevel(shard(), Levels.JOBS_AND_RETRIES, "restart");
         engine.room().forReopening(shard(), key);
         engine.call(
                 key,
@@ -230,7 +206,6 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
 
     @Override
     public void delete() {
-        client.requireLevel(shard(), Levels.JOBS_AND_RETRIES, "delete");
         client.deletions().mark(shard(), key.type(), key.key());
         engine.call(key, new JournalCommand.Delete(key));
     }
@@ -253,7 +228,6 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             throws InterruptedException {
         ShardId shard = shard();
         String id = request.idempotencyKey();
-        client.requireLevel(shard, Levels.JOBS_AND_RETRIES, "a request");
         long deadline = Waits.deadline(client.node().host(), limit);
         JournalQueries.Standing standing = standing(id);
         Attachments.Request known = standing.request();
@@ -297,8 +271,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     private JournalQueries.SignalRoom admit(
             ShardId shard, String signal, Bytes value, @Nullable String idempotencyKey) {
         engine.sensitive().reportTo(shard);
-        var asked = new JournalQueries.SignalTo(
-                key, signal, client.hasLevel(shard, Levels.EVICTION) ? idempotencyKey : null);
+        var asked = new JournalQueries.SignalTo(key, signal, idempotencyKey);
         JournalQueries.SignalRoom room =
                 client.read(shard, Consistency.LINEARIZABLE, JournalQueries.SIGNAL_ROOM, asked);
         if (room == null) {

@@ -7,7 +7,6 @@ import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventPosition;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.StartReceiver;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.PartClient;
@@ -132,11 +131,6 @@ record JournalReceiver(
         Map<ShardId, List<Pending>> byShard =
                 starts.stream().collect(Collectors.groupingBy(Pending::shard, TreeMap::new, Collectors.toList()));
         byShard.forEach((shard, share) -> {
-            client.raiseLevel(shard, Levels.WORK_FROM_WRITES);
-            requireLevelIfReturned(channel, share.getFirst());
-            if (share.stream().anyMatch(Pending::moves)) {
-                starter.requireMoves(shard);
-            }
             engine.sensitive().reportTo(shard);
             long bytes = share.stream()
                     .mapToLong(each -> each.start.input().size() + JournalRoom.ROW_BYTES)
@@ -159,16 +153,6 @@ record JournalReceiver(
             throw new NoQuorumException("a shard has not answered", Driver.IDLE, null);
         }
         var unused = Waits.result(all.thenApply(done -> true));
-    }
-
-    /** Throws if a shard would take the start of a returned group for a repetition. */
-    private void requireLevelIfReturned(String channel, Pending first) {
-        if (!client.hasLevel(first.shard, Levels.RETURNING_GROUPS)) {
-            EventPosition last = last(first.shard, channel, Consistency.LINEARIZABLE);
-            if (first.position.supersedes(last) && !first.position.follows(last)) {
-                client.requireLevel(first.shard, Levels.RETURNING_GROUPS, "work from a group that was retired before");
-            }
-        }
     }
 
     /** Takes the bytes of an existing execution with an equal input. They differ once its class has gained a field. */

@@ -5,7 +5,6 @@ import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardUsage;
@@ -24,9 +23,6 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
     /** The room that a start or a signal needs besides its value. */
     static final int ROW_BYTES = 1000;
 
-    /** The extra bytes that a trim frees, so that the next starts need no trim. */
-    private static final int TRIM_BYTES = 64 << 10;
-
     /** Throws {@link OverloadedException} if a shard is full, or if its budget refuses one of the workflow types. */
     void forStart(ShardId shard, Set<String> types, long bytes) {
         Optional<String> exhausted = exhaustedBudget(shard, types, bytes);
@@ -41,8 +37,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
      * heap while the shard's open work takes twice its limit. The store can hold far more than the heap.
      */
     void forReopening(ShardId shard, RunKey key) {
-        if (client.hasLevel(shard, Levels.EVICTION)
-                && isCrowded(shard, Consistency.LOCAL)
+        if (isCrowded(shard, Consistency.LOCAL)
                 && isCrowded(shard, Consistency.LINEARIZABLE)
                 && Boolean.TRUE.equals(client.read(shard, Consistency.LINEARIZABLE, JournalQueries.UNCOUNTED, key))) {
             throw new OverloadedException(
@@ -105,15 +100,11 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
                         + ", or raise muster.shard.max-bytes=" + usage.limit() + ")");
     }
 
-    /** Throws {@link OverloadedException} if a shard is full. Below command level 4, first tries dropping journals. */
+    /** Throws {@link OverloadedException} if a shard is full.  */
     void require(ShardId shard, long bytes) {
         try {
             client.checkRoom(shard, bytes);
         } catch (OverloadedException full) {
-            if (!client.hasLevel(shard, Levels.EVICTION)
-                    && client.read(shard, Consistency.LOCAL, JournalQueries.DROPPABLE, true) != null) {
-                client.call(shard, new JournalCommand.Trim(bytes + TRIM_BYTES), client.options());
-            }
             // Catches up before the second check, because this replica may be behind.
             client.read(shard, Consistency.LINEARIZABLE, JournalQueries.DROPPABLE, true);
             client.checkRoom(shard, bytes);

@@ -8,7 +8,6 @@ import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import io.muster.service.queue.internal.QueueClient;
@@ -74,15 +73,6 @@ final class JournalStarter {
         RunKey key = new RunKey(type.name(), name);
         WorkflowEngine.Message signal = launch.signal();
         StoredStart stored = StoredStart.of(type, input, launch);
-        if (signal != null
-                || !launch.options().isDefault()
-                || type.job()
-                || !stored.options().queue().isEmpty()) {
-            client.requireLevel(
-                    engine.shard(key),
-                    Levels.JOBS_AND_RETRIES,
-                    signal != null ? "signalWithStart" : type.job() ? "a job" : "a start with options");
-        }
         WorkflowEngine.Launched signalled = signal == null ? null : signalExisting(key, signal);
         if (signalled != null) {
             return signalled;
@@ -158,17 +148,6 @@ final class JournalStarter {
                         <= LogClock.timeOfDay(client.node().host()).toEpochMilli();
     }
 
-    /**
-     * Removes {@code keyWindow} from a start below command level 4, where older nodes would discard it. A window beyond
-     * the retention requires that level, because the key would otherwise be free too early.
-     */
-    private StoredStart forShard(ShardId shard, StoredStart start) {
-        if (start.keyWindow() > start.retention()) {
-            client.requireLevel(shard, Levels.EVICTION, "a keyWindow beyond the retention");
-        }
-        return start.keyWindow() == 0 || client.hasLevel(shard, Levels.EVICTION) ? start : start.withKeyWindow(0);
-    }
-
     private JournalCommand.@Nullable Launch launch(StoredStart start, WorkflowEngine.@Nullable Message signal) {
         String queue = start.options().queue();
         return JournalCommand.Launch.of(
@@ -178,41 +157,24 @@ final class JournalStarter {
     private WorkflowEngine.Launched startOnce(RunKey key, StoredStart start, WorkflowEngine.Launch launch) {
         ShardId shard = engine.shard(key);
         checkRoom(start, key.key());
-        if (!start.job()) {
-            // A workflow that starts before the upgrade gets no secret.
-            client.awaitDueUpgrade(shard);
-        }
-        // Below command level 2 the call context is left out instead of failing the start. An older member would drop
-        // it.
-        boolean atJobsLevel = launch.context().isEmpty()
-                ? client.level(shard) >= Levels.JOBS_AND_RETRIES
-                : client.awaitLevel(shard, Levels.JOBS_AND_RETRIES);
-        boolean absent = !atJobsLevel && client.read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null;
         String once = launch.idempotencyKey();
         JournalReply reply = engine.call(
                 key,
                 shard,
-                JournalCommand.Start.of(
-                        key, forShard(shard, start), atJobsLevel ? launch(start, launch.signal()) : null),
+                JournalCommand.Start.of(key, start, launch(start, launch.signal())),
                 once == null ? client.options() : client.options().withIdempotencyKey(once));
         UUID runId = Objects.requireNonNull(reply.runId());
-        engine.telemetry().linkStart(key, runId, atJobsLevel ? launch.context() : Map.of());
-        return new WorkflowEngine.Launched(runId.toString(), reply.created() || absent);
+        engine.telemetry().linkStart(key, runId, launch.context());
+        return new WorkflowEngine.Launched(runId.toString(), reply.created());
     }
 
     WorkflowEngine.Launched reschedule(RunKey key, StoredStart start) {
         ShardId shard = engine.shard(key);
-        requireMoves(shard);
         checkRoom(start, key.key());
         JournalReply reply = engine.call(key, shard, command(key, start, true), client.options());
         UUID runId = Objects.requireNonNull(reply.runId());
         engine.telemetry().linkStart(key, runId, start.context());
         return new WorkflowEngine.Launched(runId.toString(), reply.created());
-    }
-
-    /** Throws unless a shard can move jobs. An older member would take the command for a plain enqueue. */
-    void requireMoves(ShardId shard) {
-        client.requireLevel(shard, Levels.MOVED_JOBS, "reschedule");
     }
 
     JournalCommand.Start command(RunKey key, StoredStart start, boolean moves) {
@@ -284,7 +246,7 @@ final class JournalStarter {
             StoredStart stored = starts.get(i);
             RunKey key = new RunKey(stored.type(), keys.get(i));
             ShardId shard = engine.shard(key);
-            JournalCommand.Start start = JournalCommand.Start.of(key, forShard(shard, stored), launch(stored, null));
+            JournalCommand.Start start = JournalCommand.Start.of(key, stored, launch(stored, null));
             int size = client.size(start);
             if (size + BATCH_OVERHEAD > commandSize) {
                 throw new CommandRejectedException(
@@ -308,8 +270,6 @@ final class JournalStarter {
 
     private void checkRoom(Map<ShardId, ArrayDeque<Batch>> batches, List<StoredStart> starts) {
         batches.forEach((shard, ofShard) -> {
-            client.requireLevel(
-                    shard, Levels.JOBS_AND_RETRIES, starts.getFirst().job() ? "a job" : "startAll");
             sensitive.reportTo(shard);
             engine.room()
                     .forStart(

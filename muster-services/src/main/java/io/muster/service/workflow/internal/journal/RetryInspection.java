@@ -1,7 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.Consistency;
-import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RetryStep;
@@ -20,7 +19,6 @@ import io.muster.service.workflow.internal.journal.state.JournalState;
 import io.muster.service.workflow.internal.journal.state.JournalTables;
 import io.muster.service.workflow.internal.journal.state.RetryPlan;
 import io.muster.service.workflow.internal.journal.state.RunKey;
-import io.muster.service.workflow.internal.journal.state.ScheduleRef;
 import io.muster.service.workflow.internal.journal.state.Slot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -68,7 +66,6 @@ final class RetryInspection {
     }
 
     RetryInspection inspect() {
-        client.requireLevel(engine.shard(root), Levels.JOBS_AND_RETRIES, "retry");
         JournalTables.Copy copy = read(root);
         if (copy == null) {
             throw engine.missing(root);
@@ -85,30 +82,11 @@ final class RetryInspection {
             }
             return this;
         }
-        if (needsEvictionLevel(copy.execution(), plan)) {
-            client.requireLevel(engine.shard(root), Levels.EVICTION, "a retry that repeats no effect of " + root);
-        } else if (!client.awaitLevel(engine.shard(root), Levels.EVICTION)) {
-            explanations.clear();
-        }
         add(root, plan, true);
         while (!children.isEmpty()) {
             addChild(children.removeFirst());
         }
-        explanations.forEach(
-                each -> client.requireLevel(engine.shard(each.key()), Levels.EVICTION, "the retry of " + each.key()));
         return this;
-    }
-
-    /**
-     * Returns whether a retry needs command level 4. Lower levels give new idempotency keys to all steps that run
-     * again, and wait neither for children nor for schedules.
-     */
-    private boolean needsEvictionLevel(Execution run, RetryPlan plan) {
-        ScheduleRef schedule = run.extras().given().schedule();
-        return (schedule != null && schedule.waits() && run.state().closed())
-                || plan.tail() != null
-                || plan.effectsTakenOut().stream()
-                        .anyMatch(step -> step.use() != FormerSteps.Use.NONE || step.awaited());
     }
 
     private JournalTables.@Nullable Copy read(RunKey key) {
@@ -141,7 +119,6 @@ final class RetryInspection {
     }
 
     private void addChild(RunKey key) {
-        client.requireLevel(engine.shard(key), Levels.EVICTION, "the retry of the child " + key);
         JournalTables.Copy copy = read(key);
         if (copy != null && copy.execution().state() == WorkflowState.COMPLETED) {
             return;

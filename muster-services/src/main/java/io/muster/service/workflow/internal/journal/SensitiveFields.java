@@ -1,7 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.Consistency;
-import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.internal.journal.state.JournalCommand;
@@ -37,7 +36,7 @@ public final class SensitiveFields {
     }
 
     void reportTo(ShardId shard) {
-        if (known.size() > reported.getOrDefault(shard, 0) && client.awaitLevel(shard, Levels.JOBS_AND_RETRIES)) {
+        if (known.size() > reported.getOrDefault(shard, 0)) {
             List<String> fields = List.copyOf(known);
             JournalQueries.Fields recorded = client.read(shard, Consistency.LOCAL, JournalQueries.SENSITIVE, true);
             missing(fields, Objects.requireNonNull(recorded).fields())

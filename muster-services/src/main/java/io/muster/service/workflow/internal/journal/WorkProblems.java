@@ -2,7 +2,6 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.Consistency;
 import io.muster.Host;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.problems.Causes;
@@ -76,10 +75,8 @@ public final class WorkProblems implements ProblemSource {
             return all;
         }
         return client.peek(shard, JournalQueries.FAILURE_COUNTS, true)
-                .or(() -> client.hasLevel(shard, Levels.TIME_OF_DAY)
-                        ? Optional.ofNullable(
-                                client.read(shard, Consistency.LOCAL, JournalQueries.FAILURE_COUNTS, true))
-                        : Optional.empty())
+                .or(() ->
+                        Optional.ofNullable(client.read(shard, Consistency.LOCAL, JournalQueries.FAILURE_COUNTS, true)))
                 .map(failures -> Stream.concat(
                                 all.stream().filter(count -> count.state() != WorkflowState.FAILED),
                                 failures.counts().stream())
@@ -90,9 +87,7 @@ public final class WorkProblems implements ProblemSource {
     /** Returns whether an execution has ended with a rejection, which is no problem. Its shard may be remote. */
     public boolean isRejection(WorkflowInfo info) {
         ShardId shard = client.layout().locate(ShardId.DEFAULT_GROUP, info.type(), info.key());
-        return client.hasLevel(shard, Levels.TIME_OF_DAY)
-                && Boolean.TRUE.equals(
-                        client.read(shard, Consistency.LINEARIZABLE, JournalQueries.REJECTED, keyOf(info)));
+        return Boolean.TRUE.equals(client.read(shard, Consistency.LINEARIZABLE, JournalQueries.REJECTED, keyOf(info)));
     }
 
     /** Removes the listed losses that a search selects. Filters other than type and state select none. */
@@ -100,7 +95,7 @@ public final class WorkProblems implements ProblemSource {
         boolean selects = search.attributes().isEmpty() && search.since() == null && search.before() == null;
         int count = 0;
         for (ShardId shard : shards) {
-            if (selects && client.hasLevel(shard, Levels.TIME_OF_DAY)) {
+            if (selects) {
                 List<LossTable.Key> keys = Objects.requireNonNull(
                                 client.read(shard, Consistency.LINEARIZABLE, JournalQueries.LOSSES, true))
                         .rows()

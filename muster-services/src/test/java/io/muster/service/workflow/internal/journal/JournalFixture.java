@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.Host;
+import io.muster.service.BelowFloor;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
@@ -40,6 +41,7 @@ abstract class JournalFixture extends WorkflowEngineContractFixture {
     ServiceCluster cluster;
     int version = 1;
     boolean memberAbsent;
+    private String firstState;
     Consumer<Services> deployment = services -> {};
 
     @Override
@@ -47,6 +49,7 @@ abstract class JournalFixture extends WorkflowEngineContractFixture {
         cluster = new ServiceCluster(
                 1,
                 properties,
+                shard -> firstState == null ? shard : BelowFloor.loaded(shard, firstState),
                 services -> {
                     register(
                             services.workflowRegistry(),
@@ -55,6 +58,10 @@ abstract class JournalFixture extends WorkflowEngineContractFixture {
                     deployment.accept(services);
                 },
                 Service.WORKFLOWS);
+        if (firstState != null) {
+            // The recording has taken less time.
+            cluster.sim().ids().forEach(id -> cluster.sim().clockOffset(id, Duration.ofMinutes(1)));
+        }
         if (memberAbsent) {
             cluster.sim().crash("n3");
         }
@@ -86,6 +93,18 @@ abstract class JournalFixture extends WorkflowEngineContractFixture {
     void close() {
         LOG.removeHandler(handler);
         cluster.close();
+    }
+
+    /** Continues an execution from a state of {@link BelowFloor}, with the given code. */
+    WorkflowHandle<String> restored(String state, String key, Script script) {
+        scripts.put(key, script);
+        for (String[] effect : BelowFloor.effects(state)) {
+            effects.add(effect[0]);
+            keys.add(effect[1]);
+        }
+        firstState = state;
+        workflows = open();
+        return workflows.handle(Scripted.class, key);
     }
 
     WorkflowHandle<String> restartAll(String key) {

@@ -144,17 +144,13 @@ class OrdinaryCodeTest extends JournalFixture {
 
     @Test
     void aMismatchInAJournalOfLevelOneIsNotCompensatedASecondTime() {
-        memberAbsent = true;
-        AtomicReference<Boolean> changed = new AtomicReference<>(false);
-        var run = start("k", (wf, work) -> {
+        // The journal has work.a("charge"), and waits in the second compensation.
+        var run = restored("level1-compensating", "k", (wf, work) -> {
             wf.compensate(() -> wf.receive("go", String.class));
             wf.compensate(() -> work.b("refund"));
-            var unused = changed.get() ? work.b("charge") : work.a("charge");
+            work.b("charge");
             throw new WorkflowFailure("expected");
         });
-        reach(run, WorkflowState.WAITING);
-        changed.set(true);
-        run = restartAll("k");
         run.signal("go", "");
         reach(run, WorkflowState.PARKED);
         run.cancel();
@@ -303,9 +299,10 @@ class OrdinaryCodeTest extends JournalFixture {
     }
 
     @Test
-    void theShardsKeepLevelOneUntilEveryMemberHasAnsweredAndOldStepsThenReplayAsRecorded() throws Exception {
-        memberAbsent = true;
-        var old = start("old", (wf, work) -> {
+    void stepsOfLevelOneReplayAsRecorded() throws Exception {
+        // The first has received Refuse("bob"). The second is parked at a signal of another type.
+        scripts.put("parked", (wf, work) -> wf.receive("ok", Approve.class).by());
+        var old = restored("level1-waiting", "old", (wf, work) -> {
             String seen;
             try {
                 seen = work.charge(1);
@@ -316,18 +313,10 @@ class OrdinaryCodeTest extends JournalFixture {
             }
             return work.a(seen + " " + wf.receive("ok", Approve.class).by()) + wf.receive("go", String.class);
         });
-        old.signal("ok", new Refuse("bob"));
-        var parked =
-                start("parked", (wf, work) -> wf.receive("ok", Approve.class).by());
-        parked.signal("ok", "ann");
-        reach(parked, WorkflowState.PARKED);
-        assertEquals(2, metric("muster_shard_level"));
-
-        old = restartAll("old");
         assertEquals(3 * 8, metric("muster_shard_level"));
         old.signal("go", "!");
         assertEquals("failed bob!", old.join(LIMIT));
-        parked = workflows.handle(Scripted.class, "parked");
+        var parked = workflows.handle(Scripted.class, "parked");
         parked.signal("ok", new Approve("ann"));
         parked.resume();
         assertEquals("ann", parked.join(LIMIT));
@@ -336,14 +325,13 @@ class OrdinaryCodeTest extends JournalFixture {
 
     @Test
     void aSortedArgumentThatLosesItsOrderIsRefusedUnlessTheCallIsRecorded() {
-        memberAbsent = true;
         AtomicReference<Comparator<Integer>> order = new AtomicReference<>();
         Script script = (wf, work) -> {
             SortedSet<Integer> bids = new TreeSet<>(order.get());
             bids.addAll(List.of(10, 30));
             return work.count(bids) + wf.receive("go", String.class);
         };
-        reach(start("recorded", script), WorkflowState.WAITING);
+        reach(restored("level1-sorted", "recorded", script), WorkflowState.WAITING);
         order.set(Comparator.comparingInt(bid -> -bid));
         assertEquals(List.of(), workflows.verify());
         assertTrue(reach(start("new", script), WorkflowState.PARKED).failure().contains("comparator"));

@@ -60,12 +60,12 @@ class PureStepsTest extends JournalFixture {
     }
 
     @Test
-    void stepsAreOrdinaryUntilAllMembersHaveAnswered() throws Exception {
+    void stepsCommitWithTheEndAlthoughAMemberIsLate() throws Exception {
         memberAbsent = true;
         warmUp();
         long before = entries();
         assertEquals("x012", start("k", (wf, work) -> chain(work, 3)).join(LIMIT));
-        assertEquals(5, entries() - before);
+        assertEquals(2, entries() - before);
     }
 
     @Test

@@ -11,7 +11,6 @@ import io.muster.service.workflow.Task;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowHandle;
-import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
@@ -288,26 +287,6 @@ class RepairTest extends JournalFixture {
                         new WorkflowSearch.Count("script", WorkflowState.COMPLETED, 7),
                         new WorkflowSearch.Count("script", WorkflowState.TERMINATED, 1)),
                 workflows.counts());
-    }
-
-    @Test
-    void whileAMemberMayBeOlderARepairIsRefusedByName() {
-        memberAbsent = true;
-        WorkflowHandle<String> run = start("order", (wf, work) -> {
-            throw new WorkflowFailure("no");
-        });
-        assertTrue(run.created());
-        reach(run, WorkflowState.FAILED);
-        assertEquals(
-                "MUSTER-0871", assertThrows(ServiceException.class, run::retry).code());
-        cluster.sim().restart("n3");
-        pass(Duration.ofSeconds(5));
-        assertTrue(assertThrows(ServiceException.class, run::retry).getMessage().contains("no longer has its input"));
-        assertEquals(
-                List.of("order"),
-                workflows.search(WorkflowSearch.ALL).executions().stream()
-                        .map(WorkflowInfo::key)
-                        .toList());
     }
 
     @Test

@@ -45,11 +45,6 @@ public final class DrySteps extends ReplaySteps {
     }
 
     @Override
-    protected int level() {
-        return Integer.MAX_VALUE;
-    }
-
-    @Override
     protected @Nullable Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments, boolean checked) {
         return null;
     }

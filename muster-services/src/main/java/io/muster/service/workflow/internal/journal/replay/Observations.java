@@ -80,7 +80,7 @@ final class Observations {
 
     /** Returns where a cancelled child continues if its parent is retried: where it first saw a cancellation. */
     Extras.@Nullable RetryPoint pointOfCancellation(int calls) {
-        return point(firstCancelled, cancelledAt < 0 ? calls : cancelledAt, Integer.MAX_VALUE);
+        return point(firstCancelled, cancelledAt < 0 ? calls : cancelledAt);
     }
 
     /** Notes the winner of an {@code any}. If that is a timer, the {@code any} is a wait that has timed out. */
@@ -97,34 +97,28 @@ final class Observations {
     }
 
     /**
-     * Returns the data from which a retry decides which steps to run again, after the workflow code has thrown. Returns
-     * null if the code has seen more failed steps than the shard's command level can store.
+     * Returns the data from which a retry decides which steps to run again, after the workflow code has thrown.
      *
      * @param causeSlot the step that caused the exception, or -1; then the latest failed step counts as the cause,
      *     unless the code has started an activity or child since
      * @param calls the number of steps that the code has made
      */
-    Extras.@Nullable RetryPoint retryPoint(int causeSlot, int calls, boolean atEvictionLevel) {
+    Extras.RetryPoint retryPoint(int causeSlot, int calls) {
         int failed = causeSlot >= 0 ? causeSlot : lastEffect < lastFailureSeenAt ? lastFailure : -1;
         int seen = failed < 0 ? calls : seenAt.getOrDefault(failed, lastFailureSeenAt);
-        return point(failed, seen, atEvictionLevel ? Integer.MAX_VALUE : Extras.RetryPoint.LISTED_MAX);
+        return point(failed, seen);
     }
 
-    private Extras.@Nullable RetryPoint point(int failed, int seen, int max) {
-        if (seenAt.size() > max) {
-            return null;
-        }
+    private Extras.RetryPoint point(int failed, int seen) {
         SortedMap<Integer, Integer> all = new TreeMap<>(seenAt);
         int beforeFailure = withdrawalsBefore.getOrDefault(failed, withdrawals.size());
         withdrawals.descendingMap().forEach((slot, withdrawal) -> {
-            if (all.size() < max) {
-                // A cancellation is no step, so one that preceded the failure is counted with the step before it.
-                all.merge(slot, withdrawal.calls() - (withdrawal.number() < beforeFailure ? 1 : 0), Math::min);
-            }
+            // A cancellation is no step, so one that preceded the failure is counted with the step before it.
+            all.merge(slot, withdrawal.calls() - (withdrawal.number() < beforeFailure ? 1 : 0), Math::min);
         });
         if (failed >= 0) {
             all.put(failed, seen);
         }
-        return all.size() > max ? null : Extras.RetryPoint.of(failed, seen, all);
+        return Extras.RetryPoint.of(failed, seen, all);
     }
 }

@@ -2,7 +2,6 @@ package io.muster.service.workflow.internal.journal.replay;
 
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.CancelledException;
 import io.muster.service.workflow.HistoryEntry;
@@ -77,9 +76,6 @@ public abstract class ReplaySteps implements Steps {
 
     /** Returns the execution as this replay last saw it. */
     protected abstract Execution execution();
-
-    /** Returns the command level, which decides the commands that may be added. */
-    protected abstract int level();
 
     /** If a call without a row matches a former step, records it as a repetition and returns its row; else null. */
     protected abstract @Nullable Slot repeat(
@@ -205,7 +201,7 @@ public abstract class ReplaySteps implements Steps {
         }
         replaying &= row != null || slot < length();
         if (shieldedAt >= 0 && undone.madeStep()) {
-            compensating(undone.report(shieldedAt, level() >= Levels.EVICTION));
+            compensating(undone.report(shieldedAt));
         } else if (shieldedAt < 0 && (kind == HistoryEntry.Kind.ACTIVITY || kind == HistoryEntry.Kind.CHILD)) {
             observations.started(slot);
             undone.started(slot);
@@ -266,7 +262,6 @@ public abstract class ReplaySteps implements Steps {
             row = repeat(next - 1, HistoryEntry.Kind.ACTIVITY, type.name(), arguments, type.checksArguments());
         }
         if ((row == null || !row.done()) && !execution().beforeCut(next - 1)) {
-            requireQueues(type.options().queue());
             begin(next - 1, type, arguments, row);
         }
         return accept();
@@ -291,12 +286,6 @@ public abstract class ReplaySteps implements Steps {
                 && execution().cancel() == Execution.Cancel.NONE;
     }
 
-    private void requireQueues(String queue) {
-        if (!queue.isEmpty() && level() < Levels.JOBS_AND_RETRIES) {
-            throw stall("command level 2 for the queue '" + queue + "'");
-        }
-    }
-
     /** Counts the latest call as agreeing with the journal, and returns its position. */
     private int accept() {
         matched = next;
@@ -309,7 +298,6 @@ public abstract class ReplaySteps implements Steps {
         compare(row, childInput, type);
         if (row == null && repeat(next - 1, HistoryEntry.Kind.CHILD, type.name(), childInput, true) == null) {
             String queue = type.options().queue();
-            requireQueues(queue);
             add(new JournalCommand.StartChild(
                     next - 1,
                     type.name(),
@@ -369,7 +357,7 @@ public abstract class ReplaySteps implements Steps {
 
     @Override
     public final void threw(int slot) {
-        retryPoint = observations.retryPoint(slot, next, level() >= Levels.EVICTION);
+        retryPoint = observations.retryPoint(slot, next);
     }
 
     /** Returns what decides which steps a retry runs again, or null if that was not recorded. */
@@ -405,8 +393,7 @@ public abstract class ReplaySteps implements Steps {
             int slot = schedule(HistoryEntry.Kind.SIGNAL, name, Bytes.EMPTY, left, true);
             Slot row = observe(slot);
             // Only the last step's signal can be set aside. If a later step exists, the code has acted on the value.
-            boolean undecided =
-                    row.phase() == Slot.Phase.OK && slot == length() - 1 && level() >= Levels.JOBS_AND_RETRIES;
+            boolean undecided = row.phase() == Slot.Phase.OK && slot == length() - 1;
             String reason = undecided ? mismatch.apply(row.value()) : null;
             if (reason != null) {
                 setAside(slot, name, reason);
@@ -441,14 +428,14 @@ public abstract class ReplaySteps implements Steps {
     public final void shield() {
         check();
         Execution.Cut cut = execution().cut();
-        if (retryPoint == null && level() >= Levels.EVICTION) {
+        if (retryPoint == null) {
             retryPoint = observations.pointOfCancellation(next);
         }
         if (cut != null) {
             next = cut.slot() + 1;
         }
         shieldedAt = next;
-        compensating(undone.report(shieldedAt, level() >= Levels.EVICTION));
+        compensating(undone.report(shieldedAt));
     }
 
     @Override

@@ -104,12 +104,9 @@ final class UndoneSteps {
     }
 
     /** Returns what the compensations have undone so far. {@code firstSlot} is the position of their first step. */
-    Extras.Compensations report(int firstSlot, boolean atEvictionLevel) {
+    Extras.Compensations report(int firstSlot) {
         return new Extras.Compensations(
-                firstSlot,
-                Math.min(undoneFrom, firstSlot),
-                atEvictionLevel ? Bytes.of(undone.toByteArray()) : null,
-                atEvictionLevel ? targets.size() : 0);
+                firstSlot, Math.min(undoneFrom, firstSlot), Bytes.of(undone.toByteArray()), targets.size());
     }
 
     /** Returns whether the code has registered as many compensations as when the recorded ones began. */

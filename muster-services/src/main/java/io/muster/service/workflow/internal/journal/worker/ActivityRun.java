@@ -7,7 +7,6 @@ import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.problems.Causes;
@@ -373,16 +372,12 @@ final class ActivityRun {
                 SqlOperation.digest(arguments),
                 step.arguments().code(),
                 worker.leader().recovery(),
-                worker.leader().level() < Levels.JOBS_AND_RETRIES
-                        ? SqlOperation.Mode.UNRECORDED
-                        : type.checksArguments() ? SqlOperation.Mode.CHECKED : SqlOperation.Mode.UNCHECKED_INPUT,
-                worker.leader().level() < Levels.EVICTION
-                        ? null
-                        : new StepOwner(
-                                StepOwner.EXECUTION,
-                                step.key().type(),
-                                step.key().key(),
-                                step.run().origin().runId().toString()));
+                type.checksArguments() ? SqlOperation.Mode.CHECKED : SqlOperation.Mode.UNCHECKED_INPUT,
+                new StepOwner(
+                        StepOwner.EXECUTION,
+                        step.key().type(),
+                        step.key().key(),
+                        step.run().origin().runId().toString()));
     }
 
     /** Throws if a result does not fit a command. It runs before the SQL commits, so that the SQL rolls back. */

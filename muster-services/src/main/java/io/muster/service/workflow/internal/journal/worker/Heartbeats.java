@@ -2,7 +2,6 @@ package io.muster.service.workflow.internal.journal.worker;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.stalls.DueWork;
 import io.muster.service.sharding.internal.ShardLeader;
@@ -49,7 +48,7 @@ final class Heartbeats implements Attempt.Checkpoints {
 
     @Override
     public void store(Bytes progress) {
-        if (givenUp.getAsBoolean() || (leader.level() >= Levels.JOBS_AND_RETRIES && !write(progress))) {
+        if (givenUp.getAsBoolean() || !write(progress)) {
             throw Refusals.givenUp();
         }
         latest = progress;

@@ -5,7 +5,6 @@ import io.muster.codes.ServiceCodes;
 import io.muster.config.HeapBudget;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Tokens;
@@ -408,12 +407,7 @@ public final class JournalWorker implements PartWorker {
         JournalCommand.Progress progress =
                 switch (ending) {
                     case Ending.Closed end ->
-                        new JournalCommand.End(
-                                end.state(),
-                                end.result(),
-                                end.failure(),
-                                end.fault(),
-                                end.rejected() && leader.level() >= Levels.TIME_OF_DAY);
+                        new JournalCommand.End(end.state(), end.result(), end.failure(), end.fault(), end.rejected());
                     case Ending.Continued next -> new JournalCommand.Continue(Origin.Spec.of(type, next.input()));
                     case Ending.Parked parked ->
                         new JournalCommand.Park(

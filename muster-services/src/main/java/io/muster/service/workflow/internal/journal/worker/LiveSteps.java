@@ -5,7 +5,6 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.queue.internal.TicketTable;
@@ -142,11 +141,6 @@ final class LiveSteps extends ReplaySteps {
     }
 
     @Override
-    protected int level() {
-        return leader.level();
-    }
-
-    @Override
     protected @Nullable Slot repeat(int slot, HistoryEntry.Kind kind, String name, Bytes arguments, boolean checked) {
         if (execution.extras().round() == 0 || mode(slot) != Execution.Mode.CANCELLABLE) {
             return null;
@@ -206,7 +200,7 @@ final class LiveSteps extends ReplaySteps {
      * open until it has an outcome.
      */
     private void recordWithdrawals(List<Integer> slots) {
-        if (calls() < length() || level() < Levels.JOBS_AND_RETRIES) {
+        if (calls() < length()) {
             return;
         }
         for (int slot : slots) {
@@ -279,7 +273,7 @@ final class LiveSteps extends ReplaySteps {
         Attachments.Checkpoint checkpoint = latest != null && latest.position() == slot && !latest.checkpointed()
                 ? null
                 : readState(tables -> tables.attachments.checkpoints.find(new Slot.Key(origin.serial(), slot)));
-        boolean pure = row == null && mayRunAhead(slot, queue) && level() >= Levels.PURE_STEPS;
+        boolean pure = row == null && mayRunAhead(slot, queue);
         if (writer.beginsCompensations() || (!pure && !writer.held().isEmpty())) {
             write(new JournalCommand.Unchanged());
         }
@@ -362,9 +356,7 @@ final class LiveSteps extends ReplaySteps {
             if (enqueued) {
                 continue;
             }
-            if (level() >= Levels.JOBS_AND_RETRIES) {
-                notePermitWait();
-            }
+            notePermitWait();
             boolean idle = execution.state() == WorkflowState.WAITING;
             Execution.Await wanted = new Execution.Await(slot, mode(slot));
             if (row == null && !running.contains(slot)) {
@@ -421,8 +413,7 @@ final class LiveSteps extends ReplaySteps {
         }
         startUnstarted();
         view.due().forEach((slot, row) -> {
-            boolean givenUp =
-                    withdrawn.contains(slot) && level() >= Levels.JOBS_AND_RETRIES && !row.mayHaveBegun(leader.token());
+            boolean givenUp = withdrawn.contains(slot) && !row.mayHaveBegun(leader.token());
             if (!running.contains(slot) && !running.refused(slot) && !givenUp) {
                 start(slot, row);
             }

@@ -2,7 +2,6 @@ package io.muster.service.workflow.internal.journal.worker;
 
 import io.muster.CommandRejectedException;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.ShardLeader;
 import io.muster.service.workflow.internal.journal.state.Execution;
 import io.muster.service.workflow.internal.journal.state.Extras;
@@ -43,7 +42,7 @@ final class RunWriter {
         this.storedStatus = run.status();
         this.permit = permit;
         this.storedCompensating = run.compensating();
-        this.journalFull = leader.level() >= Levels.JOBS_AND_RETRIES && run.bytes() >= JournalTables.RESULTS_MAX;
+        this.journalFull = run.bytes() >= JournalTables.RESULTS_MAX;
     }
 
     void status(String text) {
@@ -65,7 +64,7 @@ final class RunWriter {
      * a cancellation after a crash could repeat a compensation at another position, with another idempotency key.
      */
     boolean beginsCompensations() {
-        return compensations != null && !storedCompensating && leader.level() >= Levels.JOBS_AND_RETRIES;
+        return compensations != null && !storedCompensating;
     }
 
     void endsAt(Extras.@Nullable RetryPoint point) {
@@ -79,7 +78,7 @@ final class RunWriter {
 
     /** Returns whether a published value waits for an entry. */
     synchronized boolean hasValues() {
-        return !unwritten.isEmpty() && leader.level() >= Levels.JOBS_AND_RETRIES;
+        return !unwritten.isEmpty();
     }
 
     /**
@@ -120,15 +119,13 @@ final class RunWriter {
 
     /** Tries ever smaller forms of a step, until one fits {@code muster.limits.command-size}. */
     private JournalReply send(@Nullable String text, JournalCommand.Progress progress) throws InterruptedException {
-        if (leader.level() >= Levels.JOBS_AND_RETRIES) {
-            worker.reportSensitiveFields();
-            SortedMap<String, Bytes> values = takeValues(progress);
-            try {
-                return commit(advance(text, progress, values, retryPoint));
-            } catch (CommandRejectedException tooLarge) {
-                for (Map.Entry<String, Bytes> value : values.entrySet()) {
-                    sendAlone(value, progress);
-                }
+        worker.reportSensitiveFields();
+        SortedMap<String, Bytes> values = takeValues(progress);
+        try {
+            return commit(advance(text, progress, values, retryPoint));
+        } catch (CommandRejectedException tooLarge) {
+            for (Map.Entry<String, Bytes> value : values.entrySet()) {
+                sendAlone(value, progress);
             }
         }
         try {
@@ -181,7 +178,7 @@ final class RunWriter {
             SortedMap<String, Bytes> values,
             Extras.@Nullable RetryPoint point) {
         Extras.Compensations undoing = compensations;
-        return leader.level() < Levels.JOBS_AND_RETRIES || (values.isEmpty() && undoing == null && point == null)
+        return values.isEmpty() && undoing == null && point == null
                 ? new JournalCommand.Advance(serial, text, progress)
                 : new JournalCommand.Advance(
                         serial, text, progress, undoing != null, new JournalCommand.Remarks(values, undoing, point));
