@@ -2,11 +2,10 @@ package io.muster.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,11 +64,16 @@ class BeansPageTest {
         Map<String, String> downloads = Map.of("behavior", "allow", "downloadPath", directory.toString());
         browser.post("/goog/cdp/execute", Map.of("cmd", "Browser.setDownloadBehavior", "params", downloads));
         browser.click("#bean-list button", "Export");
-        browser.awaitText("#bean-export", "Exported Customers.json");
-        Path file = directory.resolve("Customers.json");
+        browser.click("#ask-submit", "Export");
+        browser.awaitText("#bean-export", "Exported Customers.jsonl");
+        Path file = directory.resolve("Customers.jsonl");
         TestCluster.until("the file is saved", () -> file.toFile().length() > 0);
-        Map<?, ?> fields = (Map<?, ?>) ((Map<?, ?>) Json.parse(Files.readString(file))).get("fields");
+        String text = Files.readString(file);
         assertEquals(
-                List.of(25_000, "***"), List.of(((Map<?, ?>) fields.get("customers")).size(), fields.get("apiKey")));
+                25_000,
+                text.lines()
+                        .filter(line -> line.contains("\"field\":\"customers\""))
+                        .count());
+        assertTrue(text.contains("\"field\":\"apiKey\",\"value\":\"***\""));
     }
 }
