@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The table of the keys that Muster no longer has.
  *
- * <p>A value that has become the only behavior is accepted with one line in the log, because generated projects set such
- * values. Any other value is refused, because the program expects a behavior that is gone.
+ * <p>A value that has become the only behavior is accepted with one line in the log, because generated projects set
+ * such values. Any other value is refused, because the program expects a behavior that is gone.
  */
 final class RetiredSettings {
     /**
