@@ -197,64 +197,67 @@ class ChecksTest {
                         .toList());
     }
 
+    /** A node that has not yet started. */
+    private static final class Starting implements Cluster {
+        @Override
+        public String self() {
+            return "n1";
+        }
+
+        @Override
+        public List<String> groups() {
+            throw new NotReadyException(ClusterStatus.Phase.STARTING, "starts", null);
+        }
+
+        @Override
+        public ClusterStatus status() {
+            throw new NotReadyException(ClusterStatus.Phase.STARTING, "starts", null);
+        }
+
+        @Override
+        public ClusterStatus status(String group) {
+            return status();
+        }
+
+        @Override
+        public ClusterStatus glance() {
+            return status();
+        }
+
+        @Override
+        public ClusterStatus glance(String group) {
+            return status(group);
+        }
+
+        @Override
+        public Telemetry telemetry() {
+            throw new UnsupportedOperationException("health records nothing");
+        }
+
+        @Override
+        public Map<String, List<String>> claims(String nodeId) {
+            return Map.of();
+        }
+
+        @Override
+        public Conditions when(String group) {
+            throw new NotReadyException(ClusterStatus.Phase.STARTING, "starts", null);
+        }
+
+        @Override
+        public Administration administration() {
+            throw new NotReadyException(ClusterStatus.Phase.STARTING, "starts", null);
+        }
+
+        @Override
+        public SortedMap<String, Long> metrics() {
+            throw new NotReadyException(ClusterStatus.Phase.STARTING, "starts", null);
+        }
+    }
+
     @Test
     void startingNodeIsNotReadyButAlive() {
-        Cluster starting = new Cluster() {
-            @Override
-            public String self() {
-                return "n1";
-            }
-
-            @Override
-            public List<String> groups() {
-                throw new NotReadyException(ClusterStatus.Phase.STARTING, "starts", null);
-            }
-
-            @Override
-            public ClusterStatus status() {
-                throw new NotReadyException(ClusterStatus.Phase.STARTING, "starts", null);
-            }
-
-            @Override
-            public ClusterStatus status(String group) {
-                return status();
-            }
-
-            @Override
-            public ClusterStatus glance() {
-                return status();
-            }
-
-            @Override
-            public ClusterStatus glance(String group) {
-                return status(group);
-            }
-
-            @Override
-            public Telemetry telemetry() {
-                throw new UnsupportedOperationException("health records nothing");
-            }
-
-            @Override
-            public Map<String, List<String>> claims(String nodeId) {
-                return Map.of();
-            }
-
-            @Override
-            public Conditions when(String group) {
-                throw new NotReadyException(ClusterStatus.Phase.STARTING, "starts", null);
-            }
-
-            @Override
-            public Administration administration() {
-                throw new NotReadyException(ClusterStatus.Phase.STARTING, "starts", null);
-            }
-
-            @Override
-            public SortedMap<String, Long> metrics() {
-                throw new NotReadyException(ClusterStatus.Phase.STARTING, "starts", null);
-            }
-        };
+        Cluster starting = new Starting();
         assertFalse(isUp(readiness(starting)));
         assertTrue(isUp(new LivenessCheck(starting, config()).call()));
         assertFalse(isUp(new RecoveryCheck(starting).call()));

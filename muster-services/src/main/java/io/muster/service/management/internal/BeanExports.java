@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the exports of one node, one at a time. Thread-safe.
  *
- * <p>The first line of an export states its number of entries, from which a client tells its progress and whether it has
- * received everything.
+ * <p>The first line of an export states its number of entries, from which a client tells its progress and whether it
+ * has received everything.
  */
 final class BeanExports {
     /** The time without progress after which an export gives way to a new one. */
