@@ -96,6 +96,7 @@ class ReleasedProgramsIT {
             "ClusterIT#killedLeadersAndAKilledClusterLoseNothingAndDoubleNothing",
             "ClusterIT#withTwoOfThreeDownNothingIsPromised",
             "LocksAndSchedulesIT",
+            "LongRunIT",
             "OperationsIT",
             "OrdersIT#keepTheirContractUnderFaults",
             "PlacementIT",
