@@ -482,7 +482,6 @@ public record MusterConfig(
      * @return what a replica does when its state differs from the majority's
      */
     public Divergence divergence() {
-        // A new record component would break the record patterns of released programs.
         return get(ClusterKeys.DIVERGENCE).equals("report") ? Divergence.REPORT : Divergence.REPAIR;
     }
 

@@ -32,8 +32,7 @@ public sealed interface ReleaseEntry {
 
     /**
      * Asks a replica to write its {@code Precopy} into the log, while writes continue. It is
-     * encoded as a seal with a negative index, which versions without precopies ignore. They announce no handshake
-     * level.
+     * encoded as a seal with a negative index.
      *
      * @param after the index at which the previous switch ended
      * @param patienceMillis how long replicas wait for the next step

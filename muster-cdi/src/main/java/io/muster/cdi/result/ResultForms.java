@@ -70,7 +70,7 @@ public final class ResultForms {
     }
 
     /**
-     * Returns whether this thread applies an entry that an older version may apply too. Its result must then omit the
+     * Returns whether this thread applies an entry that an older version may have applied. Its result must then omit the
      * response of an exception and the type of a generic entity.
      */
     public static boolean omitsResponses() {

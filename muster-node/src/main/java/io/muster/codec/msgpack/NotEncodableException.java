@@ -78,10 +78,6 @@ public final class NotEncodableException extends RuntimeException {
                 path.isEmpty() ? place : place + ": " + path, reason, advice, getCause(), tooDeep);
     }
 
-    NotEncodableException withAdvice(String other) {
-        return new NotEncodableException(path, reason, other, getCause(), tooDeep);
-    }
-
     /** Returns whether the value is nested too deeply, or has a cycle. */
     public boolean isTooDeep() {
         return tooDeep;

@@ -39,10 +39,7 @@ public final class StateAdoption {
     private static final int CATCH_UP_POLLS = 40;
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
-    /**
-     * The requests to a member. They are sent by name, and versions without {@code StandingExchange} know none. Each
-     * answer is a number.
-     */
+    /** The requests to a member. They are sent by name, and each answer is a number. */
     private enum Step {
         /** Answers with the build of the member's state, or 0 if that cannot be copied. */
         BUILD,

@@ -57,10 +57,7 @@ public final class PeerStandings {
                         : next);
     }
 
-    /**
-     * Returns a member's standing. Without a valid report, as from a version without {@code StandingExchange}, the log
-     * decides.
-     */
+    /** Returns a member's standing. Without a valid report, the log decides. */
     public ReplicaStanding of(long peer, long now) {
         Report report = reports.get(peer);
         if (report != null && report.holds(now)) {

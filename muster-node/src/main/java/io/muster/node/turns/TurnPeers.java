@@ -132,8 +132,7 @@ final class TurnPeers {
         GroupStateMachine state = group.state();
         ReplicaStanding known = state.peers().of(peer, now);
         if (known.isAvailable()) {
-            // Derives the peer's standing from its ticket. Its own report arrives later, and versions without
-            // StandingExchange send none.
+            // Derives the peer's standing from its ticket, because its own report arrives later.
             ReplicaStanding.Kind kind = theirs == TAKING ? ReplicaStanding.Kind.SAVING : ReplicaStanding.Kind.SERVING;
             state.peers().record(peer, new ReplicaStanding(kind, known.verdict()), now);
         }

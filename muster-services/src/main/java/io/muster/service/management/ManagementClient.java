@@ -248,7 +248,7 @@ public final class ManagementClient implements AutoCloseable {
         return endpoints.list(ManagementEvent.class, Operation.EVENTS_RECENT.with(after, joined(types)));
     }
 
-    /** Joins the event types, or returns null to omit the parameter, which a version without this filter refuses. */
+    /** Joins the event types, or returns null to omit the parameter. */
     private static @Nullable String joined(List<String> types) {
         return types.isEmpty() ? null : String.join(",", types);
     }

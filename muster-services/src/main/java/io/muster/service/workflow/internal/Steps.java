@@ -29,7 +29,7 @@ public interface Steps {
      * @param runId the id of its execution
      * @param version the version that it runs with
      * @param seed a number that differs between runs
-     * @param secret the key of its random values, or null if an older version of Muster may run it
+     * @param secret the key of its random values, or null if an older version of Muster has started it
      * @param started the engine's time of its start
      */
     record Run(
