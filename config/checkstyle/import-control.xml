@@ -329,7 +329,7 @@
     <allow class="io.muster.apply.NodeClock"/>
     <allow class="io.muster.apply.LeadingHandler"/>
     <allow class="io.muster.apply.UrgentCommands"/>
-    <allow class="io.muster.apply.UpgradedHandler"/>
+    <allow class="io.muster.apply.NewerCommands"/>
     <allow class="io.muster.log.AtomicFiles"/>
     <allow class="io.muster.log.FileDevice"/>
     <allow pkg="io.muster.service"/>

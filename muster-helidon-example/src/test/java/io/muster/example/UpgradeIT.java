@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades three processes from the previous release to this build, one at a time, under orders, deposits and locks. Two
- * of them are rolled back on the way. A client of that release and one of this build take their share of the calls.
+ * Upgrades three processes from the previous release to this build, one at a time, under orders, deposits and locks.
+ * Two of them are rolled back on the way. A client of that release and one of this build take their share of the calls.
  */
 @Tag("deep")
 class UpgradeIT {

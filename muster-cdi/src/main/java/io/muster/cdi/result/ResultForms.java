@@ -70,8 +70,8 @@ public final class ResultForms {
     }
 
     /**
-     * Returns whether this thread applies an entry that an older version may have applied. Its result must then omit the
-     * response of an exception and the type of a generic entity.
+     * Returns whether this thread applies an entry that an older version may have applied. Its result must then omit
+     * the response of an exception and the type of a generic entity.
      */
     public static boolean omitsResponses() {
         ReplayScope scope = ReplayScope.current();

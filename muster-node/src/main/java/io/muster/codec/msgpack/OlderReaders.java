@@ -29,7 +29,9 @@ public final class OlderReaders implements AutoCloseable {
         return ReplayScope.needsOldLimits() || CURRENT.get();
     }
 
-    /** Throws a refusal if {@link #limitValues} is true. It stays unchanged, because it may be the result of a write. */
+    /**
+     * Throws a refusal if {@link #limitValues} is true. It stays unchanged, because it may be the result of a write.
+     */
     public static void check(NotEncodableException refusal) {
         if (limitValues()) {
             throw refusal;

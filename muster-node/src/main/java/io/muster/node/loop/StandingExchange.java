@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  * leader that does not serve the group transfers leadership to a member that does.
  *
  * <p>The message is a reply with {@link #TOKEN}. It holds the names of the standing's kind and verdict, the exact kind,
- * whether the member cannot catch up, and its release. Old clients read only the first two, and know {@code BLOCKED} and
- * {@code STALLED} as {@code STOPPED}. A healthy group sends no such messages.
+ * whether the member cannot catch up, and its release. Old clients read only the first two, and know {@code BLOCKED}
+ * and {@code STALLED} as {@code STOPPED}. A healthy group sends no such messages.
  */
 @ConfinedTo("loop")
 final class StandingExchange {

@@ -3,10 +3,10 @@ package io.muster.service.internal;
 /**
  * Declares each command level above the first. A level is named after its main feature.
  *
- * <p>Each kind of group counts its own levels. Its <em>floor</em> is its newest level in the previous release. Every member
- * supports the floor, and {@link ServiceGroup} raises a group to it before this node's first command. Only apply
- * therefore compares levels: a replay begins at level 1, and entries that were written below a level replay as before. A
- * level above the floor waits until every member has the current format number.
+ * <p>Each kind of group counts its own levels. Its <em>floor</em> is its newest level in the previous release. Every
+ * member supports the floor, and {@link ServiceGroup} raises a group to it before this node's first command. Only apply
+ * therefore compares levels: a replay begins at level 1, and entries that were written below a level replay as before.
+ * A level above the floor waits until every member has the current format number.
  */
 public final class Levels {
     /** Every group: the state records each recovery from a backup or from one node. */

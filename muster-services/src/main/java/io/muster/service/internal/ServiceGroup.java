@@ -169,7 +169,9 @@ public final class ServiceGroup<C, R> {
         return WriteOptions.of(caller.timeout()).withForward(caller.forward());
     }
 
-    /** Returns the failure of a command that was not sent. Its outcome is definite, even if that of the upgrade is not. */
+    /**
+     * Returns the failure of a command that was not sent. Its outcome is definite, even if that of the upgrade is not.
+     */
     private MusterException unsent(MusterException ofUpgrade) {
         return ofUpgrade.outcome() == Outcome.DEFINITE
                 ? ofUpgrade
