@@ -174,7 +174,8 @@ class ReleasedProgramsIT {
                     file,
                     Files.readString(file)
                             .replaceAll("(?m)^#set\\(.*\n", "")
-                            .replaceAll("(?ms)^#if\\(\\$quarkus\\)$.*?^#end$", "")
+                            .replaceAll("(?ms)^#if\\(\\$quarkus\\)$.*?^#(else|end)$", "")
+                            .replaceAll("(?m)^#(if\\(!\\$quarkus\\)|end)$", "")
                             .replace("${package}", "com.example.stock")
                             .replace("${artifactId}", "stock"));
         }
