@@ -3,7 +3,6 @@ package io.muster.testing.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -66,7 +65,7 @@ class CallerTest {
     void theReportSummarizesTheRunInOneLine() {
         Report report = new Report(
                 "kill leader",
-                Timeouts.seconds(30),
+                Duration.ofSeconds(30),
                 Map.of(Verdict.OK, 100L, Verdict.UNKNOWN, 3L),
                 Map.of("kill leader", 2),
                 Map.of("full disk (not root)", 1),
