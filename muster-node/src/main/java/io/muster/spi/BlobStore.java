@@ -41,20 +41,24 @@ public interface BlobStore extends AutoCloseable {
      * @param value the bytes, which the caller does not change afterwards
      * @return an id that no other value of the group has
      */
-    long putOrClaim(String group, long digest, byte[] value);
+    default long putOrClaim(String group, long digest, byte[] value) {
+        return put(group, value);
+    }
 
     /**
      * Removes a group's values that were stored before the node restarted and that {@link #putOrClaim} has not reused.
      *
      * @param group the name of the Raft group that owns the values
      */
-    void freeUnclaimed(String group);
+    default void freeUnclaimed(String group) {}
 
     /**
      * Closes the store. Unlike {@code close}, this may leave the stored values on disk so that the node can reuse them
      * after a restart.
      */
-    void closeForReuse();
+    default void closeForReuse() {
+        close();
+    }
 
     /**
      * Reads a value from the store.
