@@ -127,8 +127,12 @@ final class CollectionVerbs implements Runnable {
             throws IOException, InterruptedException {
         if ((key == null) == (from == null)) {
             throw new IllegalArgumentException("give either KEY and VALUE, or --from FILE");
+        } else if (from != null && writes.givenKey != null) {
+            throw new IllegalArgumentException("--from compares the file with the collection at each run, so no key can"
+                    + " make a repetition harmless: omit --idempotency-key. Without --overwrite, a repetition keeps"
+                    + " every present entry");
         } else if (from != null) {
-            return ImportVerb.importInto(cli, name, from, !presence.keeps(true), writes);
+            return ImportVerb.importInto(cli, name, from, !presence.keeps(true));
         }
         WriteRoutes.Written written = writes.send(
                 cli,

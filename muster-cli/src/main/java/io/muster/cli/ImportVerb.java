@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
 final class ImportVerb implements Callable<Integer> {
     private final CommonOptions cli;
 
-    // By default each run has new keys, because it decides anew what is missing.
-    private WriteSender writes = new WriteSender();
+    // Each run has new keys, because it decides anew what is missing.
+    private final WriteSender writes = new WriteSender();
 
     @Parameters(paramLabel = "FILE", description = "From export or rewind; - for standard input.")
     Path file = Path.of("-");
@@ -36,11 +36,10 @@ final class ImportVerb implements Callable<Integer> {
     }
 
     /** Imports the lines of one collection, and those that name no destination. Returns the exit code. */
-    static int importInto(CommonOptions cli, String collection, Path file, boolean overwrite, WriteSender writes)
+    static int importInto(CommonOptions cli, String collection, Path file, boolean overwrite)
             throws IOException, InterruptedException {
         ImportVerb verb = new ImportVerb(cli);
         verb.overwrite = overwrite;
-        verb.writes = writes;
         try (InputLines lines = InputLines.ofCollection(cli, file, collection)) {
             return verb.run(lines);
         }

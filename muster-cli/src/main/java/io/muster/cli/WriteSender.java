@@ -26,10 +26,17 @@ final class WriteSender {
             names = "--idempotency-key",
             paramLabel = "KEY",
             description = "A repeated command with this key has no further effect; random by default.")
-    String key = UUID.randomUUID().toString();
+    @Nullable
+    String givenKey;
+
+    private final String randomKey = UUID.randomUUID().toString();
+
+    private String key() {
+        return givenKey == null ? randomKey : givenKey;
+    }
 
     Written send(CommonOptions cli, Operation.Call call, String input) throws InterruptedException {
-        return repeat(cli, call, Written.class, "idempotencyKey", key, "input", new OperationSender.Value(input));
+        return repeat(cli, call, Written.class, "idempotencyKey", key(), "input", new OperationSender.Value(input));
     }
 
     /** Has the wanted entries of a file checked, and then passed to a write. */
@@ -41,7 +48,7 @@ final class WriteSender {
                         cli.output.share("checking"),
                         (number, body) -> sendPart(cli, call, Written.class, number, body, true));
             }
-            cli.output.note("if this command breaks off, repeat it with --idempotency-key " + key);
+            cli.output.note("if this command breaks off, repeat it with --idempotency-key " + key());
             List<Written> parts = new ArrayList<>();
             try {
                 lines.forEach(
@@ -71,7 +78,7 @@ final class WriteSender {
     <T> T sendPart(CommonOptions cli, Operation.Call call, Class<T> reply, int number, String body, boolean dryRun)
             throws InterruptedException {
         OperationSender.Value lines = new OperationSender.Value(body);
-        return repeat(cli, call, reply, "idempotencyKey", key + "/" + number, "dryRun", dryRun, "lines", lines);
+        return repeat(cli, call, reply, "idempotencyKey", key() + "/" + number, "dryRun", dryRun, "lines", lines);
     }
 
     private <T> T repeat(CommonOptions cli, Operation.Call call, Class<T> reply, Object... more)
@@ -98,7 +105,7 @@ final class WriteSender {
                             e.getMessage() + ". It is safe to repeat the command"
                                     + (call.operation().equals(Operation.IMPORT.declaration())
                                             ? ""
-                                            : " with --idempotency-key " + key));
+                                            : " with --idempotency-key " + key()));
                 }
             }
             Thread.sleep(PAUSE);

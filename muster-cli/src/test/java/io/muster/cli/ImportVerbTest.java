@@ -180,6 +180,14 @@ class ImportVerbTest {
         cluster.muster("collections", "put", "map", "--overwrite", "--from", file);
         assertEquals(Map.of("a", "1", "c", "3"), Map.copyOf(map));
         assertTrue(other.isEmpty());
+
+        // A repetition under a key would replace the later value, although the key promises no further effect.
+        map.put("a", "later");
+        String[] keyed = {"collections", "put", "map", "--overwrite", "--from", file, "--idempotency-key", "k"};
+        said = cluster.muster(MusterCli.USAGE, keyed).err();
+        assertTrue(said.contains("omit --idempotency-key"), said);
+        cluster.muster("collections", "put", "map", "--from", file);
+        assertEquals("later", map.get("a"));
     }
 
     @Test
