@@ -29,6 +29,9 @@ public record CodeOutline(
         StoredTypes reads,
         SortedMap<String, Operation> operations,
         SortedSet<String> dropped) {
+    /** A dropped name that marks a build with a migration. Earlier versions ignore it. */
+    public static final String MIGRATES = "!migrates";
+
     private static final String NEW_NAME = ". Restore the type, and give the new one a new name";
 
     /**

@@ -38,6 +38,16 @@ class GeneratedRecoveryTest {
         assertEquals(List.of(), failures);
     }
 
+    @Test
+    void theMigrationOfANewClusterIsNotForgottenAfterAPowerLoss(@TempDir Path directory) throws IOException {
+        try (Builds builds = new Builds(directory)) {
+            // The only node loses power before its first snapshot, and starts a build without that migration.
+            run(211_595_475, builds);
+        }
+        assertEquals(List.of(), failures);
+        assertEquals(1, coverage.get("crash stopped"), coverage::toString);
+    }
+
     private void run(long seed, Builds builds) {
         try (RecoveryRun run = new RecoveryRun(seed, builds, event -> coverage.merge(event, 1, Integer::sum))) {
             try {

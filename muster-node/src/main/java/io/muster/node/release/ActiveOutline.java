@@ -144,6 +144,12 @@ final class ActiveOutline {
         return release.wasKnownAs(view.ledger().active(), active == null ? null : active.with(release.text()));
     }
 
+    /** Returns whether the active release has a migration. Unlike the recorded outcomes, this survives a power loss. */
+    boolean migrates(ReleaseView view) {
+        CodeOutline active = active(view);
+        return active != null && active.dropped().contains(CodeOutline.MIGRATES);
+    }
+
     /** Returns those of {@code writes} that this build may apply differently from the active release. */
     List<String> changed(ReleaseView view, Collection<String> writes) {
         CodeOutline active = active(view);

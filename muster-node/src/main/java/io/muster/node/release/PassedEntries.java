@@ -87,6 +87,7 @@ final class PassedEntries {
                 entries,
                 Objects.requireNonNull(outcomes)::at,
                 same ? List.of() : outline.changed(view, writes().keySet()),
-                same);
+                same,
+                outline.migrates(view));
     }
 }

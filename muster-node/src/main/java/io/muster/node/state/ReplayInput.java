@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param outcomes returns the recorded {@link WriteOutcome} at an index
  * @param changed the writes whose code may have changed
  * @param sameBuild whether the active release is this build on another version of Muster
+ * @param migrates whether the outline of the active release shows a migration
  */
 public record ReplayInput(
         long seal,
@@ -27,7 +28,8 @@ public record ReplayInput(
         List<Entry> entries,
         LongUnaryOperator outcomes,
         List<String> changed,
-        boolean sameBuild) {
+        boolean sameBuild,
+        boolean migrates) {
 
     /** A bound that spares decoding the chunks of a base. */
     private static final int OPEN_BYTES_MAX = 64;
@@ -57,7 +59,9 @@ public record ReplayInput(
     public boolean crossesSwitch(long opened) {
         return !covers(opened)
                 && !sameBuild
-                && (!isFirstState(opened) || WriteOutcome.is(outcomes.applyAsLong(opened), WriteOutcome.MIGRATED));
+                && (!isFirstState(opened)
+                        || migrates
+                        || WriteOutcome.is(outcomes.applyAsLong(opened), WriteOutcome.MIGRATED));
     }
 
     private boolean isFirstState(long opened) {

@@ -237,6 +237,9 @@ public final class BeanCode {
                 }
             }
         }
+        if (beans.stream().anyMatch(bean -> !bean.migrations().isEmpty())) {
+            dropped.add(CodeOutline.MIGRATES);
+        }
         return new CodeOutline(
                 StoredTypes.of(state), StoredTypes.of(writes), StoredTypes.of(reads), operations, dropped);
     }
