@@ -346,15 +346,6 @@ public final class ReleaseTracker {
                 };
     }
 
-    /** Returns the active release that a snapshot records, or 0. Reads only the beginning of the snapshot. */
-    public static long activeIn(InputStream snapshot) throws IOException {
-        long[] active = {0};
-        new StateFormat.Reader(snapshot)
-                .optionalSection(
-                        "release", in -> active[0] = ReleaseLedger.read(in).active());
-        return active[0];
-    }
-
     /** Reads the "release" section of a snapshot. */
     void read(Unpacker in) {
         ledger = ReleaseLedger.read(in);

@@ -1,6 +1,7 @@
 package io.muster.cdi.ordinary;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,9 @@ import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
+import io.muster.codec.Codecs;
+import io.muster.codec.Failure;
+import io.muster.codec.FailureCodec;
 import io.muster.testing.Sim;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
@@ -205,6 +209,17 @@ class EverydayValuesTest {
                 sim.nodes().forEach(node -> assertEquals(read(plain), read(sim.bean(node, Shop.class))));
             }
         }
+    }
+
+    /** A repeated call has only the stored bytes once the replica that ran it has restarted. */
+    @Test
+    void aFailureThatNoMethodDeclaresIsRebuiltFromItsStoredBytes() {
+        Codecs codecs = new Codecs(List.of());
+        FailureCodec codec =
+                codecs.allFailures(List.of(), "Shop.add").with(codecs.allFailures(List.of(NoOrder.class), "Shop.add"));
+        Failure stored = codec.decode(codec.encode(new NoOrder()));
+        assertInstanceOf(
+                NoOrder.class, assertInstanceOf(Failure.Rebuilt.class, stored).exception());
     }
 
     @Test

@@ -180,11 +180,6 @@ public final class OutlineFile {
         }
     }
 
-    /** Records the active release of a snapshot that came without this file. */
-    synchronized void onRestored(int group, long release) {
-        of(group).active = release;
-    }
-
     /** Records the active release of a group. */
     synchronized void onActive(int group, long release) {
         if (of(group).active != release) {

@@ -3,7 +3,6 @@ package io.muster.node.release;
 import io.muster.Administration.ReleaseStatus;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
-import io.muster.apply.ReleaseTracker;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codes.NodeCodes;
 import io.muster.node.groups.LocalGroup;
@@ -15,11 +14,8 @@ import io.muster.node.state.ReleaseTasks;
 import io.muster.node.state.ReleasedState;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.telemetry.NodeLogger;
-import io.muster.raft.SnapshotMark;
 import io.muster.release.ReleaseKey;
-import io.muster.snapshot.SnapshotReader;
 import io.muster.spi.CommandHandler;
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -58,9 +54,6 @@ public final class Releases {
         // Identifies this process. A node without storage has no incarnation, but has a new directory id at each start.
         long process = storage.metadata().metadata().incarnation()
                 ^ storage.metadata().metadata().directoryId();
-        groups.values().stream()
-                .filter(local -> local.state() instanceof ReleasedState)
-                .forEach(local -> recoverMode(local.driver().id()));
         groups.forEach((name, local) -> {
             if (local.state() instanceof ReleasedState state) {
                 requireNameOfCode(name, state);
@@ -77,25 +70,6 @@ public final class Releases {
         outlines.save();
         if (key.enabled() && !node.config().client()) {
             advise(groups, node.config());
-        }
-    }
-
-    /** Learns from the snapshot whether a group has releases. A backup holds snapshots, and no other file. */
-    private void recoverMode(int group) {
-        List<SnapshotMark> marks =
-                outlines.active(group) == 0 ? storage.snapshots().marks(group) : List.of();
-        if (marks.isEmpty()) {
-            return;
-        }
-        try (SnapshotReader reader =
-                storage.snapshots().read(group, marks.getFirst().last()).orElseThrow()) {
-            long active = ReleaseTracker.activeIn(reader);
-            if (active != 0) {
-                outlines.onRestored(group, active);
-            }
-        } catch (IOException | RuntimeException e) {
-            // The applier reads the snapshot next, and reports or repairs the damage.
-            LOG.log(Level.DEBUG, "cannot read the release of a snapshot", e);
         }
     }
 
