@@ -13,7 +13,7 @@ import java.util.List;
  * while an absent member held the shard at the level in the file's name.
  */
 public final class BelowFloor {
-    private static final Path DIRECTORY = Path.of("src/test/resources/below-floor");
+    private static final Path DIRECTORY = Path.of("../muster-services/src/test/resources/below-floor");
 
     private BelowFloor() {}
 

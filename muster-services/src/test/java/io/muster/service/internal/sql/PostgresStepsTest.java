@@ -157,7 +157,7 @@ class PostgresStepsTest extends JdbcStepsTest {
                     Statement statement = connection.createStatement()) {
                 statement.execute("set statement_timeout = '" + limits.getFirst() + "'");
                 connection.setAutoCommit(false);
-                new EffectTables(connection).limitTime(LONG);
+                new EffectTables(connection).limitTime(Duration.ofSeconds(30));
                 ResultSet shown = statement.executeQuery("show statement_timeout");
                 shown.next();
                 assertEquals(limits.getLast(), shown.getString(1));
