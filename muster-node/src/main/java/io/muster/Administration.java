@@ -233,10 +233,10 @@ public interface Administration {
 
     /**
      * Writes a {@linkplain #backup(OutputStream, Duration) backup} into a directory, and then deletes the oldest ones.
-     * The file is named like {@code muster-20260131T020000.000Z.backup} once it is complete and durable. Files with
-     * other names are left alone.
+     * The file is named like {@code muster-20260131T020000.000Z.backup} once it is complete and durable. Only the
+     * backups of this cluster count. Those from before an empty start, a restore or a forced recovery stay.
      *
-     * @param directory a directory for the backups of one cluster; created if missing
+     * @param directory created if missing
      * @param keep how many backups remain, including the new one; at least 1
      * @param timeout the maximum time to wait for the snapshots
      * @return the new file

@@ -3,10 +3,8 @@ package io.muster;
 import io.muster.codes.NodeCodes;
 import io.muster.platform.FileRetries;
 import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UTFDataFormatException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.channels.Channels;
@@ -36,8 +34,8 @@ final class BackupFiles {
     private static final Pattern COMPLETE = Pattern.compile("muster-\\d{8}T\\d{6}\\.\\d{3}Z\\.backup");
     private static final Pattern PARTIAL = Pattern.compile("muster-\\d+\\.backup\\.tmp");
 
-    /** The id of the cluster, which follows the node id. */
-    private static final Pattern CLUSTER_ID = Pattern.compile(" \\(cluster [-0-9a-f]+\\)");
+    /** The backup id of the cluster, which follows the node id. */
+    private static final Pattern BACKUP_ID = Pattern.compile(" \\(backup id [0-9a-f]+\\)");
 
     /**
      * How much older than the newest backup a partial backup file must be before it is deleted as the leftover of a
@@ -64,30 +62,21 @@ final class BackupFiles {
         }
     }
 
-    private static boolean isForeign(Path file, @Nullable String cluster) {
-        try {
-            String writer = clusterOf(file);
-            return writer != null && !writer.equals(cluster);
-        } catch (IOException unreadable) {
-            // Only its owner can read a backup.
-            return true;
-        }
-    }
-
     /**
-     * Returns the name and the id of the cluster that has written a file, or null if the file is no backup. A copy may
-     * have the name of its original, but not its id. Earlier versions have written no id.
+     * Returns the backup id in a file, or null if there is none. The name and the id of a cluster would not do, because
+     * a cluster that has lost its data and starts again has the same ones.
      */
-    private static @Nullable String clusterOf(Path file) throws IOException {
+    private static @Nullable String backupIdOf(Path file) {
         try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
             byte[] head = in.readNBytes(HEAD_BYTES);
             if (!new String(head, StandardCharsets.ISO_8859_1).startsWith("MUSTRBAK")) {
                 return null;
             }
-            String name = in.readUTF();
-            Matcher id = CLUSTER_ID.matcher(in.readUTF());
-            return id.find() ? name + id.group() : name;
-        } catch (EOFException | UTFDataFormatException damaged) {
+            in.skipNBytes(in.readUnsignedShort());
+            Matcher id = BACKUP_ID.matcher(in.readUTF());
+            return id.find() ? id.group() : null;
+        } catch (IOException damagedOrForeign) {
+            // Only its owner can read a backup.
             return null;
         }
     }
@@ -102,7 +91,7 @@ final class BackupFiles {
             }
             Path file = directory.resolve("muster-" + TIME.format(time) + ".backup");
             // A copy of a cluster has the same schedule, and may have taken this name.
-            while (Files.exists(file) && isForeign(file, clusterOf(temp))) {
+            while (Files.exists(file)) {
                 time = time.plusMillis(1);
                 file = directory.resolve("muster-" + TIME.format(time) + ".backup");
             }
@@ -120,19 +109,22 @@ final class BackupFiles {
     }
 
     /**
-     * Deletes all but the newest {@code keep} backups of one cluster, and partial files left by a crash. {@code fresh},
-     * the backup just written, is always kept, even if clock skew has put a later timestamp in an older file's name.
+     * Deletes all but the newest {@code keep} backups with the backup id of {@code fresh}, and partial files left by a
+     * crash. {@code fresh} is always kept, even if clock skew has put a later timestamp in an older file's name.
      */
     private static void prune(Path directory, int keep, Path fresh) {
         try (Stream<Path> listing = Files.list(directory)) {
             Instant abandoned = Files.getLastModifiedTime(fresh).toInstant().minus(ABANDONED);
-            String cluster = clusterOf(fresh);
+            String own = backupIdOf(fresh);
             int kept = 1;
             for (Path file : listing.filter(each -> !each.equals(fresh))
                     .sorted(Comparator.reverseOrder())
                     .toList()) {
                 String name = String.valueOf(file.getFileName());
-                boolean surplus = COMPLETE.matcher(name).matches() && !isForeign(file, cluster) && ++kept > keep;
+                boolean surplus = COMPLETE.matcher(name).matches()
+                        && own != null
+                        && own.equals(backupIdOf(file))
+                        && ++kept > keep;
                 if (surplus
                         || (PARTIAL.matcher(name).matches()
                                 && Files.getLastModifiedTime(file).toInstant().isBefore(abandoned))) {

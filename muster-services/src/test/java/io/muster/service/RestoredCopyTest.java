@@ -67,8 +67,12 @@ class RestoredCopyTest {
 
     @BeforeEach
     void startProduction() {
+        start(1);
+    }
+
+    private void start(long seed) {
         MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();
-        sim = SimNodes.builder(1)
+        sim = SimNodes.builder(seed)
                 .nodes(3)
                 .properties(id -> keys)
                 .groups(id -> {
@@ -200,6 +204,44 @@ class RestoredCopyTest {
         try (InputStream in = Files.newInputStream(second)) {
             assertEquals("n2", Backup.verify(in).nodeId());
         }
+    }
+
+    @Test
+    void aClusterThatStartsEmptyKeepsTheBackupsOfItsData() {
+        Path good = backup(1);
+        sim.close();
+        start(2);
+        Path first = backup(1);
+        backup(1);
+
+        assertTrue(Files.exists(good));
+        assertFalse(Files.exists(first));
+    }
+
+    @Test
+    void aForcedRecoveryKeepsTheEarlierBackups() {
+        Path good = backup(1);
+        sim.ids().forEach(sim::crash);
+        sim.forceNewCluster("n1");
+        sim.restart("n1");
+        sim.runFor(WAIT);
+        backup(1);
+
+        assertTrue(Files.exists(good));
+    }
+
+    @Test
+    void theBackupIdOutlastsTheDisksOfAllMembers() {
+        Path first = backup(1);
+        for (String id : sim.ids()) {
+            sim.crash(id);
+            sim.wipe(id);
+            sim.restart(id);
+            sim.runFor(WAIT);
+        }
+        sim.node("n3").administration().backup(directory, 1, WAIT);
+
+        assertFalse(Files.exists(first));
     }
 
     @Test

@@ -126,7 +126,7 @@ public final class Administrator implements Administration, ReplicaAccess.Provid
 
     @Override
     public Backup backup(OutputStream out, String description, Duration timeout) {
-        return new OnlineBackup(new BackupCall(parts, timeout), snapshots).write(out, description);
+        return new OnlineBackup(new BackupCall(parts, timeout), snapshots).write(out, description, members::backupId);
     }
 
     @Override

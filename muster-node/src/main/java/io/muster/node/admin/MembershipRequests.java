@@ -75,6 +75,37 @@ public final class MembershipRequests {
         change(changes, deadline(timeout), false);
     }
 
+    /**
+     * Returns the cluster's {@linkplain MemberInfo#backupId backup id}, and draws it at the first call. Returns 0 if
+     * the leader does not store one in time, or while a member may run an older version.
+     */
+    long backupId() {
+        List<LocalGroup> groups = parts.table().commonGroups();
+        if (backupIdOf(groups) == 0 && !groups.isEmpty()) {
+            AdminRequest draw =
+                    AdminRequest.backups(parts.environment().random().nextLong() | 1);
+            long deadline = deadline(parts.config().timing().electionTimeout().multipliedBy(2));
+            try {
+                repeatUntil(
+                        groups.getFirst(), draw, seen -> MemberInfo.backupIdOf(seen.committed()) != 0, deadline, false);
+            } catch (MusterException e) {
+                LOG.log(
+                        Level.INFO,
+                        () -> "this backup gets no backup id, so no later backup deletes it: " + e.getMessage());
+            }
+        }
+        return backupIdOf(groups);
+    }
+
+    /** Searches all groups, because a new build may declare another one first. */
+    private static long backupIdOf(List<LocalGroup> groups) {
+        return groups.stream()
+                .mapToLong(group -> MemberInfo.backupIdOf(group.status().committed()))
+                .filter(id -> id != 0)
+                .findFirst()
+                .orElse(0);
+    }
+
     /** Removes a temporary member that is stopping or silent. */
     public void removeTemporary(String id, Duration timeout) {
         change(List.of(MemberChange.remove(id)), deadline(timeout), false);

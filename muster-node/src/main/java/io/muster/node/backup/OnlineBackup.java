@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 
 /**
  * One call that saves a {@link ConsistentCut} of all groups and streams it as a backup, on the caller's thread.
@@ -74,12 +75,10 @@ public final class OnlineBackup {
         }
     }
 
-    public Backup write(OutputStream out, String description) {
+    /** Writes the backup. {@code backupId} is asked only once the snapshots are complete. */
+    public Backup write(OutputStream out, String description, LongSupplier backupId) {
         LockedSection.forbid("an administration call");
-        BackupOptions options = BackupOptions.of(parts.config(), description)
-                .withSource(
-                        parts.view().cluster(),
-                        parts.context().metrics().telemetry().copyPause().isPaused());
+        BackupOptions options = BackupOptions.of(parts.config(), description);
         try {
             Map<Backup.Part, GroupSnapshot> saved = captureAll();
             Instant now = parts.environment().clock().instant();
@@ -88,7 +87,9 @@ public final class OnlineBackup {
                     now,
                     parts.config().node(),
                     List.copyOf(saved.keySet()),
-                    options,
+                    options.withSource(
+                            backupId.getAsLong(),
+                            parts.context().metrics().telemetry().copyPause().isPaused()),
                     (part, to) -> Objects.requireNonNull(saved.get(part)).copy(part, to));
         } catch (IOException | UncheckedIOException e) {
             throw new BackupException(

@@ -31,7 +31,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -303,10 +302,5 @@ public final class StatusView {
         }
         boolean behind = status.role() == Role.LEADER && peer != null && status.last() - peer.match() > LAG_ENTRIES;
         return behind || stuck ? Member.State.LAGGING : Member.State.SYNCED;
-    }
-
-    /** Returns the id of the cluster. A restore and a forced recovery create a new one. */
-    public UUID cluster() {
-        return context.cluster();
     }
 }

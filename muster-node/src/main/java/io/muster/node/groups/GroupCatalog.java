@@ -201,7 +201,8 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         for (Membership.Member each : Membership.decode(members).members()) {
             MemberInfo known = MemberInfo.of(each);
             long shown = known.directoryId() == 0 ? data.getOrDefault(each.key(), 0L) : known.directoryId();
-            Payload about = known.withDirectoryId(shown).encode();
+            // A version without backup ids omits them here, and all replicas must store the same bytes.
+            Payload about = known.withDirectoryId(shown).withBackupId(0).encode();
             all.add(new Membership.Member(each.key(), each.standing(), each.outgoing(), about));
         }
         return Membership.of(all).encode().toArray();

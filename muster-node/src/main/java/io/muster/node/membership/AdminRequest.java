@@ -19,15 +19,16 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to a group's leader for a membership change or a leadership transfer.
+ * A request to a group's leader for a membership change, a leadership transfer or a backup id.
  *
  * <p>It states the desired result, so it is idempotent. The encoding is a MessagePack map, {@code {members: [[id, kind,
- * address], ..]}} or {@code {leader: key}}. Unknown keys are skipped.
+ * address], ..]}}, {@code {leader: key}} or {@code {backups: id}}. Unknown keys are skipped.
  *
  * @param changes the membership changes; empty for a leadership transfer
  * @param leader the key of the transfer target, or 0 for the most suitable voter
+ * @param backupId the {@link MemberInfo#backupId} that the group gets unless it has one, or 0
  */
-public record AdminRequest(List<MemberChange> changes, long leader) {
+public record AdminRequest(List<MemberChange> changes, long leader, long backupId) {
     private static final int CHANGES_MAX = Membership.MEMBERS_MAX;
 
     public AdminRequest {
@@ -38,11 +39,15 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         if (changes.isEmpty()) {
             throw new IllegalArgumentException("no change was asked for");
         }
-        return new AdminRequest(changes, 0);
+        return new AdminRequest(changes, 0, 0);
     }
 
     public static AdminRequest leader(long key) {
-        return new AdminRequest(List.of(), key);
+        return new AdminRequest(List.of(), key, 0);
+    }
+
+    public static AdminRequest backups(long id) {
+        return new AdminRequest(List.of(), 0, id);
     }
 
     /**
@@ -70,7 +75,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
                 changes.add(MemberChange.remove(MemberInfo.of(member).id()));
             }
         }
-        return new AdminRequest(changes, 0);
+        return new AdminRequest(changes, 0, 0);
     }
 
     private static boolean votes(Membership.Member member) {
@@ -179,7 +184,10 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
     Payload encode() {
         Packer packer = new Packer(64);
         packer.map(1);
-        if (changes.isEmpty()) {
+        if (backupId != 0) {
+            packer.string("backups");
+            packer.integer(backupId);
+        } else if (changes.isEmpty()) {
             packer.string("leader");
             packer.integer(leader);
         } else {
@@ -210,6 +218,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
                 switch (in.string()) {
                     case "leader" -> found = leader(in.integer());
                     case "members" -> found = members(changes(in));
+                    case "backups" -> found = backups(in.integer());
                     default -> in.skip();
                 }
             }

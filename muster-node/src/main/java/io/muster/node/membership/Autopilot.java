@@ -7,6 +7,7 @@ import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerAdmission;
 import io.muster.raft.Membership;
 import io.muster.raft.Membership.Standing;
+import io.muster.raft.Payload;
 import io.muster.raft.Status;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
@@ -226,15 +227,39 @@ final class Autopilot {
      * learned from handshakes. A new member needs these addresses in the configuration in order to reach the others.
      */
     List<Membership.Change> completed(Membership group, List<Membership.Change> changes) {
-        List<Membership.Change> all = new ArrayList<>(changes);
+        long backupId = MemberInfo.backupIdOf(group);
+        List<Membership.Change> all = new ArrayList<>();
+        for (Membership.Change change : changes) {
+            Payload about = change.about();
+            all.add(
+                    about == null || backupId == 0
+                            ? change
+                            : withBackupId(
+                                    change.key(), change.standing(), MemberInfo.decode(about.toArray()), backupId));
+        }
         for (Membership.Member member : group.members()) {
             MemberInfo logged = MemberInfo.of(member);
-            MemberInfo complete = node.peerAdmission().completed(member.key(), logged);
+            MemberInfo complete =
+                    node.peerAdmission().completed(member.key(), logged).withBackupId(backupId);
             if (!complete.equals(logged) && changes.stream().noneMatch(change -> change.key() == member.key())) {
                 all.add(new Membership.Change(member.key(), member.standing(), complete.encode()));
             }
         }
         return all;
+    }
+
+    /** Returns the changes that give a group a backup id, or none if it has one. */
+    static List<Membership.Change> firstBackupId(Membership group, long backupId) {
+        return MemberInfo.backupIdOf(group) != 0
+                ? List.of()
+                : group.members().stream()
+                        .map(member -> withBackupId(member.key(), member.standing(), MemberInfo.of(member), backupId))
+                        .toList();
+    }
+
+    private static Membership.Change withBackupId(long key, Standing standing, MemberInfo member, long backupId) {
+        return new Membership.Change(
+                key, standing, member.withBackupId(backupId).encode());
     }
 
     /** Disables, for this group, the automatic admission of joining nodes and the automatic removal of dead members. */

@@ -189,6 +189,15 @@ public final class MembershipCoordinator {
     }
 
     private void put(AdminRequest adminRequest, Answer answer) {
+        if (adminRequest.backupId() != 0) {
+            String older = node.peerAdmission().olderMember();
+            if (older == null) {
+                submit(Autopilot.firstBackupId(status.get().membership(), adminRequest.backupId()), answer);
+            } else {
+                answer.accept(impossible("node '" + older + "' is absent, or runs an older version"));
+            }
+            return;
+        }
         if (adminRequest.changes().isEmpty()) {
             placement.transfer(adminRequest.leader(), answer);
             return;
@@ -208,18 +217,22 @@ public final class MembershipCoordinator {
                         && node.peerAdmission().peerRegistry().isQuarantined(change.key()))
                 .findFirst()
                 .orElse(null);
-        if (open.isEmpty()) {
-            answer.accept(null);
-        } else if (silent != null) {
+        if (silent != null) {
             answer.accept(new MembershipException(
                     MembershipException.Reason.NOT_CAUGHT_UP,
                     "node " + node.nameOf(silent.key())
                             + " lost its data and can vote once it learns that it was readmitted"));
         } else {
-            long request = ++requests;
-            asked.put(request, answer);
-            replica.accept(new Input.MembershipAsked(
-                    request, autopilot.completed(status.get().membership(), open)));
+            submit(open.isEmpty() ? open : autopilot.completed(status.get().membership(), open), answer);
+        }
+    }
+
+    private void submit(List<Membership.Change> changes, Answer answer) {
+        if (changes.isEmpty()) {
+            answer.accept(null);
+        } else {
+            asked.put(++requests, answer);
+            replica.accept(new Input.MembershipAsked(requests, changes));
         }
     }
 

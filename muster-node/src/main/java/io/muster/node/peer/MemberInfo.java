@@ -13,22 +13,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * The details that a configuration entry stores about a member, in addition to its node key and whether it votes.
  *
- * <p>The encoding is a MessagePack map of {@code id}, {@code at}, {@code data}, {@code rises} and {@code witness}.
- * Unknown or false values are omitted, and unknown keys are skipped.
+ * <p>The encoding is a MessagePack map of {@code id}, {@code at}, {@code data}, {@code rises}, {@code witness} and
+ * {@code backups}. Unknown or false values are omitted, and unknown keys are skipped.
  *
  * @param id id of the node
  * @param address {@code host:port} that others dial, empty if not known
  * @param directoryId the id of the member's data directory; if 0, the first id that the member presented is accepted
  * @param awaitsPromotion whether it is to be promoted to voter once it has caught up
  * @param witness whether it keeps the log without the state
+ * @param backupId the random id by which the cluster recognizes its own backups, or 0. All members of one group carry
+ *     it, so it outlasts their replacement, but no empty start, restore or forced recovery
  */
-public record MemberInfo(String id, String address, long directoryId, boolean awaitsPromotion, boolean witness) {
+public record MemberInfo(
+        String id, String address, long directoryId, boolean awaitsPromotion, boolean witness, long backupId) {
     /**
      * A cache of recently decoded {@code MemberInfo} values, indexed by the hash of their encoded form. Each handshake
      * reads the member lists of all groups. Without the cache, a node with thousands of groups would decode the same
      * few members thousands of times.
      */
     private static final AtomicReferenceArray<@Nullable Decoded> RECENT = new AtomicReferenceArray<>(64);
+
+    /** Creates the details of a member without a backup id. */
+    public MemberInfo(String id, String address, long directoryId, boolean awaitsPromotion, boolean witness) {
+        this(id, address, directoryId, awaitsPromotion, witness, 0);
+    }
 
     /** Creates the details of a regular member, as opposed to a witness, which votes but keeps no application state. */
     public MemberInfo(String id, String address, long directoryId, boolean awaitsPromotion) {
@@ -87,19 +95,32 @@ public record MemberInfo(String id, String address, long directoryId, boolean aw
     }
 
     public MemberInfo at(String newAddress) {
-        return new MemberInfo(id, newAddress, directoryId, awaitsPromotion, witness);
+        return new MemberInfo(id, newAddress, directoryId, awaitsPromotion, witness, backupId);
     }
 
     public MemberInfo withDirectoryId(long newData) {
-        return new MemberInfo(id, address, newData, awaitsPromotion, witness);
+        return new MemberInfo(id, address, newData, awaitsPromotion, witness, backupId);
     }
 
     public MemberInfo withPromotion(boolean wanted) {
-        return new MemberInfo(id, address, directoryId, wanted, witness);
+        return new MemberInfo(id, address, directoryId, wanted, witness, backupId);
     }
 
     public MemberInfo witness(boolean is) {
-        return new MemberInfo(id, address, directoryId, awaitsPromotion, is);
+        return new MemberInfo(id, address, directoryId, awaitsPromotion, is, backupId);
+    }
+
+    public MemberInfo withBackupId(long drawn) {
+        return new MemberInfo(id, address, directoryId, awaitsPromotion, witness, drawn);
+    }
+
+    /** Returns the backup id that the members of a group carry, or 0. */
+    public static long backupIdOf(Membership group) {
+        return group.members().stream()
+                .mapToLong(member -> of(member).backupId)
+                .filter(each -> each != 0)
+                .findFirst()
+                .orElse(0);
     }
 
     public Payload encode() {
@@ -108,7 +129,8 @@ public record MemberInfo(String id, String address, long directoryId, boolean aw
                 + (address.isEmpty() ? 0 : 1)
                 + (directoryId == 0 ? 0 : 1)
                 + (awaitsPromotion ? 1 : 0)
-                + (witness ? 1 : 0));
+                + (witness ? 1 : 0)
+                + (backupId == 0 ? 0 : 1));
         packer.string("id");
         packer.string(id);
         if (!address.isEmpty()) {
@@ -126,6 +148,10 @@ public record MemberInfo(String id, String address, long directoryId, boolean aw
         if (witness) {
             packer.string("witness");
             packer.bool(true);
+        }
+        if (backupId != 0) {
+            packer.string("backups");
+            packer.integer(backupId);
         }
         packer.end();
         return Payload.wrap(packer.toByteArray());
@@ -145,11 +171,17 @@ public record MemberInfo(String id, String address, long directoryId, boolean aw
             switch (in.string()) {
                 case "id" ->
                     found = new MemberInfo(
-                            in.string(), found.address, found.directoryId, found.awaitsPromotion, found.witness);
+                            in.string(),
+                            found.address,
+                            found.directoryId,
+                            found.awaitsPromotion,
+                            found.witness,
+                            found.backupId);
                 case "at" -> found = found.at(in.string());
                 case "data" -> found = found.withDirectoryId(in.integer());
                 case "rises" -> found = found.withPromotion(in.bool());
                 case "witness" -> found = found.witness(in.bool());
+                case "backups" -> found = found.withBackupId(in.integer());
                 default -> in.skip();
             }
         }

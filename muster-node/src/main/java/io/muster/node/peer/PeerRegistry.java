@@ -279,7 +279,8 @@ public final class PeerRegistry {
                 logged.address().isEmpty() ? address(key) : logged.address(),
                 usesReportedId ? peer.directoryId() : logged.directoryId(),
                 logged.awaitsPromotion(),
-                witness(key, logged));
+                witness(key, logged),
+                logged.backupId());
     }
 
     /** Returns the ids of the command types that this node can apply. */

@@ -33,8 +33,8 @@ public record BackupManifest(
     /** Follows the node id. Older versions only display that text, whereas they would reject a new field. */
     private static final String PAUSED = " (paused copy)";
 
-    /** Follows the node id in the same way, with the id of the cluster. It tells whose backup a file is. */
-    private static final String CLUSTER = " (cluster ";
+    /** Follows the node id in the same way, with the backup id of the cluster. It tells whose backup a file is. */
+    private static final String BACKUP_ID = " (backup id ";
 
     /**
      * Creates the manifest, which is the header, of a new backup. A backup without a description, compression or
@@ -48,7 +48,7 @@ public record BackupManifest(
                 node.clusterName(),
                 node.id()
                         + (options.paused() ? PAUSED : "")
-                        + (options.cluster() == null ? "" : CLUSTER + options.cluster() + ")"),
+                        + (options.backupId() == 0 ? "" : BACKUP_ID + Long.toHexString(options.backupId()) + ")"),
                 parts,
                 options.description(),
                 options.compression(),

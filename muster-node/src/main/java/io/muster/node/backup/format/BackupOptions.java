@@ -2,21 +2,14 @@ package io.muster.node.backup.format;
 
 import io.muster.MusterConfig;
 import io.muster.config.StorageKeys;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How one backup is written. A compression level of 0 means none.
  *
  * @param paused whether a cluster restored from it starts paused, even under the same name
- * @param cluster the id of the cluster that writes it, or null
+ * @param backupId the id by which the cluster that writes it recognizes its own backups, or 0
  */
-public record BackupOptions(
-        String description,
-        int compression,
-        BackupKeys keys,
-        boolean paused,
-        @Nullable UUID cluster) {
+public record BackupOptions(String description, int compression, BackupKeys keys, boolean paused, long backupId) {
     private static final int DESCRIPTION_MAX = 1000;
 
     /**
@@ -33,7 +26,7 @@ public record BackupOptions(
 
     /** Creates the options of a cluster that is not paused. */
     public BackupOptions(String description, int compression, BackupKeys keys) {
-        this(description, compression, keys, false, null);
+        this(description, compression, keys, false, 0);
     }
 
     /**
@@ -45,8 +38,8 @@ public record BackupOptions(
         return new BackupOptions(description, level, BackupKeys.of(config));
     }
 
-    public BackupOptions withSource(UUID clusterId, boolean pausedCopy) {
-        return new BackupOptions(description, compression, keys, pausedCopy, clusterId);
+    public BackupOptions withSource(long id, boolean pausedCopy) {
+        return new BackupOptions(description, compression, keys, pausedCopy, id);
     }
 
     boolean isPlain() {
