@@ -73,7 +73,7 @@ class WorkInWritesTest {
                 @Inject Event<Joined> events;
                 void post(String to) { save(to); notifier.tell(to); events.fire(new Joined(to)); }
                 private void save(String to) { club.join(to); }
-                void joined(@Observes Joined event) { workflows.start(Trial.class, event.to()); }
+                void joined(@Observes Joined event) { workflows.start(Trial.class, event.to(), event.to()); }
                 void resend(String to) { Letters.welcome(jobs, to); }
                 /*producer*/
             }

@@ -27,20 +27,6 @@ public interface Workflows {
             Class<? extends WorkflowCode<I, O>> type, String key, I input);
 
     /**
-     * Starts an execution under the key that {@link #keyOf} derives from its input.
-     *
-     * @param <I> the input type
-     * @param <O> the result type
-     * @param type the workflow's class
-     * @param input the input
-     * @return the execution
-     */
-    default <I extends @Nullable Object, O extends @Nullable Object> WorkflowHandle<O> start(
-            Class<? extends WorkflowCode<I, O>> type, I input) {
-        return start(type, keyOf(type, input), input);
-    }
-
-    /**
      * Starts an execution and {@linkplain WorkflowHandle#join waits} for its result.
      *
      * @param <I> the input type
@@ -60,7 +46,8 @@ public interface Workflows {
     }
 
     /**
-     * {@return the SHA-256 of an encoded input, in hexadecimal}
+     * {@return the SHA-256 of an encoded input, in hexadecimal} As a key, it makes all starts with equal inputs one
+     * execution. It changes when the class of the input gains a field.
      *
      * @param <I> the input type
      * @param type the workflow's class

@@ -64,8 +64,12 @@ public abstract class WorkflowEngineContract extends WorkflowEngineContractOrdin
         assertEquals("MUSTER-0880", code(workflows.execution("script", "absent")::describe));
         assertEquals("MUSTER-0884", code(() -> workflows.start(Scripted.class, "large", "x".repeat(300_000))));
         assertEquals(
-                workflows.start(Scripted.class, "k").runId(),
-                workflows.start(Scripted.class, "k").runId());
+                workflows
+                        .start(Scripted.class, workflows.keyOf(Scripted.class, "k"), "k")
+                        .runId(),
+                workflows
+                        .start(Scripted.class, workflows.keyOf(Scripted.class, "k"), "k")
+                        .runId());
     }
 
     @Test
