@@ -23,7 +23,8 @@ RUN set -e; \
     rm -r /app/training; \
     chmod a+r /app/start.aot; \
     echo -XX:AOTCache=/app/start.aot -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching >/app/jvm.options
-ENV SERVER_HOST=0.0.0.0 SERVER_PORT=8080 MUSTER_NODE_HOST=0.0.0.0 MUSTER_DATA_DIR=/data/muster
+# Alone, the image keeps its cluster port on loopback. The manifests set MUSTER_NODE_HOST together with a secret.
+ENV SERVER_HOST=0.0.0.0 SERVER_PORT=8080 MUSTER_DATA_DIR=/data/muster
 USER 10001
 VOLUME /data
 EXPOSE 8080 9993

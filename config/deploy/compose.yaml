@@ -7,6 +7,7 @@ x-cluster: &cluster
   JDK_JAVA_OPTIONS: -Xmx718m # 70 % of mem_limit
   MUSTER_PEERS: n1=n1:9993,n2=n2:9993,n3=n3:9993
   MUSTER_RELEASE: auto # lets a deployment change or delete a write
+  MUSTER_NODE_HOST: 0.0.0.0
   MUSTER_AUTH_SECRET_FILE: /run/secrets/cluster
   MUSTER_MANAGEMENT_ADMIN_TOKEN: # taken from your shell; without it the management API stays closed
 

@@ -110,6 +110,8 @@ spec:
               value: 1h
             - name: MUSTER_DATA_DIR
               value: /data/muster
+            - name: MUSTER_NODE_HOST
+              value: 0.0.0.0
             - name: MUSTER_AUTH_SECRET_FILE
               value: /etc/muster/secret
             - name: MUSTER_MANAGEMENT_ADMIN_TOKEN
@@ -249,6 +251,8 @@ spec:
               value: auto
             - name: MUSTER_PEERS
               value: stock-0=stock-0.stock-peers:9993,stock-1=stock-1.stock-peers:9993,stock-2=stock-2.stock-peers:9993
+            - name: MUSTER_NODE_HOST
+              value: 0.0.0.0
             - name: MUSTER_AUTH_SECRET_FILE
               value: /etc/muster/secret
           resources:

@@ -376,7 +376,7 @@ public final class MusterNode implements AutoCloseable {
         }
 
         /**
-         * Sets the address to bind.
+         * Sets the address to bind. Any but a loopback address needs credentials, or {@code muster.tls.mode=off}.
          *
          * @param host name or address
          * @return this builder

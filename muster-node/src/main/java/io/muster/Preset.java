@@ -14,8 +14,8 @@ public enum Preset {
      */
     TESTING,
     /**
-     * The defaults for real clusters: the node listens on all network interfaces, uses long election timeouts, and
-     * fsyncs each write before acknowledging it.
+     * The defaults for real clusters: the node listens on all network interfaces if it has credentials, uses long
+     * election timeouts, and fsyncs each write before acknowledging it.
      */
     PRODUCTION
 }

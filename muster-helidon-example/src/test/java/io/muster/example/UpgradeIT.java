@@ -166,6 +166,54 @@ class UpgradeIT {
         }
     }
 
+    @Test
+    void aPlainClusterGetsASecretWithItsUpgradeAndKeepsServing() throws Exception {
+        // A spelling of 127.0.0.1 that counts as remote.
+        String plain = "-Dmuster.node.host=::ffff:127.0.0.1";
+        String secured = plain + " -Dmuster.auth.secret-file="
+                + Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
+        Path released = ReleasedExample.jar(Releases.PREVIOUS);
+        List<String> ids = List.of("n1", "n2", "n3");
+        for (String id : ids) {
+            install(id, released);
+            Files.writeString(directory.resolve(id + ".options"), plain);
+        }
+        List<String> command = ProcessCluster.javaJar(
+                directory.resolve("{id}.jar"),
+                "-XX:TieredStopAtLevel=1",
+                "-Dmuster.shards=4",
+                "@" + directory.resolve("{id}.options"));
+        try (ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command);
+                ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
+            cluster = started;
+            targets = cluster.nodes();
+            try {
+                cluster.awaitReady();
+                Load deposits = start(callers, this::deposit);
+                // The operator forgets the secret, and then does what the message says.
+                restart("n1", CURRENT);
+                Await.until("n1 refuses to start", TIMEOUT, () -> !cluster.node("n1")
+                        .alive());
+                assertTrue(cluster.node("n1").printed().contains("MUSTER-1520"));
+                awaitProgress();
+                for (String options : List.of(secured + " -Dmuster.tls.mode=optional", secured)) {
+                    for (String id : ids) {
+                        Files.writeString(directory.resolve(id + ".options"), options);
+                        roll(CURRENT, id);
+                    }
+                }
+                loading = false;
+                deposits.end().join();
+                checkDeposits(deposits.rounds().get());
+            } catch (AssertionError | RuntimeException e) {
+                throw cluster.failure(e);
+            } finally {
+                loading = false;
+                callers.shutdownNow();
+            }
+        }
+    }
+
     /** Starts a node with a jar that cannot work beside the others. Its log must say what to run. */
     private void awaitRefusal(String id, Path jar) throws IOException {
         NodeProcess node = cluster.node(id);

@@ -25,7 +25,7 @@ public final class ClusterKeys {
 
     public static final ConfigKey<String> NODE_HOST = KEYS.text("muster.node.host")
             .component(config -> config.node().host())
-            .byDefault("127.0.0.1", "127.0.0.1", "0.0.0.0")
+            .computedDefault("loopback; under production with credentials or `muster.tls.mode=off`, 0.0.0.0")
             .describe("Address to bind.");
 
     public static final ConfigKey<Integer> NODE_PORT = KEYS.integer("muster.node.port", 0, 65_535)

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link MusterConfig} from text values: parses every key, then checks the rules between keys. Single use. */
 public final class ConfigReader {
+    private static final String LOOPBACK = "127.0.0.1";
+
     private final Function<String, @Nullable String> source;
     private final Collection<String> names;
     private final ConfigValues values;
@@ -134,7 +136,11 @@ public final class ConfigReader {
     }
 
     private MusterConfig.Node node(Preset preset, MusterConfig.Peers peers, @Nullable Path directory) {
-        String host = values.text(ClusterKeys.NODE_HOST);
+        String id = hasRole("client")
+                ? ClientIds.read(values)
+                : nodeId(peers, preset == Preset.DEVELOPMENT ? directory : null);
+        String host = Objects.requireNonNullElseGet(
+                values.explicit(ClusterKeys.NODE_HOST), () -> defaultHost(preset, peers, id));
         if (!ConfigText.validHost(host)) {
             values.error(
                     ConfigCodes.BAD_VALUE,
@@ -142,12 +148,24 @@ public final class ConfigReader {
                     "'" + ConfigText.shown(host)
                             + "' is not a host: use a name or an address, without port or brackets");
         }
-        String id = hasRole("client")
-                ? ClientIds.read(values)
-                : nodeId(peers, preset == Preset.DEVELOPMENT ? directory : null);
         int port = port(peers, id);
         return new MusterConfig.Node(
                 id, host, port, advertise(peers, id, host, port), paths.clusterName(directory), labels());
+    }
+
+    /** Returns the address to bind if none is configured. Peers must reach it at this node's entry in their list. */
+    private String defaultHost(Preset preset, MusterConfig.Peers peers, String id) {
+        if (preset != Preset.PRODUCTION) {
+            return LOOPBACK;
+        }
+        if (!SecurityRules.lacksTlsChoice(values)) {
+            return "0.0.0.0";
+        }
+        return peers.list().stream()
+                .filter(peer -> id.equals(peer.id()) && ConfigText.loopback(peer.host()))
+                .map(MusterConfig.Peer::host)
+                .findFirst()
+                .orElse(LOOPBACK);
     }
 
     /**

@@ -26,8 +26,9 @@ public final class SecurityKeys {
     public static final ConfigKey<String> TLS_MODE = KEYS.choice(
                     "muster.tls.mode", "auto", "required", "optional", "off")
             .byDefault("auto")
-            .describe("`auto` is `required` with a secret or certificate, and `off` without. `optional` also allows"
-                    + " plain connections, while a running cluster moves to TLS.");
+            .describe("`auto` is `required` with a secret or certificate, and keeps the node on loopback without."
+                    + " `off` opens the port to any process. `optional` also allows plain connections, while a"
+                    + " running cluster moves to TLS.");
 
     public static final ConfigKey<Optional<Path>> TLS_CERTIFICATE = KEYS.path("muster.tls.certificate")
             .optional()

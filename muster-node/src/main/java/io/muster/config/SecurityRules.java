@@ -65,7 +65,7 @@ final class SecurityRules {
 
     /** Returns true if the configuration neither supplies TLS credentials nor explicitly turns TLS off. */
     static boolean lacksTlsChoice(ConfigValues values) {
-        return !"off".equalsIgnoreCase(values.explicit(SecurityKeys.TLS_MODE))
+        return !values.choice(SecurityKeys.TLS_MODE).equals("off")
                 && SOURCES.stream().allMatch(key -> values.explicit(key) == null);
     }
 

@@ -6,7 +6,6 @@ import io.muster.transport.PeerAddress;
 import io.muster.transport.Resolver;
 import io.muster.wire.LinkFrames;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -68,16 +67,6 @@ public final class Discovery {
                 .map(address -> PeerAddress.unnamed(address.getHostAddress(), port))
                 .toList();
         return new Discovery(name, all, pause, whenAnswered);
-    }
-
-    /**
-     * Creates a discovery that periodically rereads a {@link PeerFile}, which need not exist yet.
-     *
-     * @param pause the time between reads
-     * @param whenAnswered called on another thread after each read, to wake the polling thread
-     */
-    public static Discovery inFile(Path file, Duration pause, Runnable whenAnswered) {
-        return new Discovery(file.toString(), () -> PeerFile.read(file), pause, whenAnswered);
     }
 
     /**

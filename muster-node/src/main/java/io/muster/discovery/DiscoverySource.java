@@ -3,6 +3,7 @@ package io.muster.discovery;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.codes.NodeCodes;
+import io.muster.config.ClosedPort;
 import io.muster.config.ClusterKeys;
 import io.muster.duty.GuardedCalls;
 import io.muster.spi.PeerDiscovery;
@@ -43,6 +44,33 @@ public final class DiscoverySource implements AutoCloseable {
         this.config = config;
         this.calls = new GuardedCalls("muster-discovery", TIMEOUT, context);
         this.source = choose(custom);
+        Path file = config.peers().discoveryFile();
+        if (file != null && ClosedPort.applies(config)) {
+            try {
+                remoteIn(file, PeerFile.read(file)).ifPresent(finding -> {
+                    throw ClosedPort.refusal(finding);
+                });
+            } catch (IOException absentOrIncomplete) {
+                // Each lookup checks the file again.
+            }
+        }
+    }
+
+    private static Optional<String> remoteIn(Path file, List<PeerAddress> addresses) {
+        return addresses.stream()
+                .map(PeerAddress::endpoint)
+                .filter(ClosedPort::isRemote)
+                .findFirst()
+                .map(address -> file + " lists " + address);
+    }
+
+    private List<PeerAddress> read(Path file) throws IOException {
+        List<PeerAddress> addresses = PeerFile.read(file);
+        Optional<String> finding = ClosedPort.applies(config) ? remoteIn(file, addresses) : Optional.empty();
+        if (finding.isPresent()) {
+            throw new IOException(ClosedPort.message(finding.get()));
+        }
+        return addresses;
     }
 
     private @Nullable PeerDiscovery choose(@Nullable PeerDiscovery custom) {
@@ -101,7 +129,7 @@ public final class DiscoverySource implements AutoCloseable {
         }
         Path file = config.peers().discoveryFile();
         if (file != null) {
-            return Discovery.inFile(file, local, whenAnswered);
+            return new Discovery(file.toString(), () -> read(file), local, whenAnswered);
         }
         String name = config.peers().discoveryDns();
         int port = config.node().port();

@@ -1,5 +1,6 @@
 package io.muster.log;
 
+import io.muster.raft.Restored;
 import io.muster.record.RecordFormat;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -7,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -181,10 +183,28 @@ public final class LogCheck {
         }
     }
 
-    private void readLog(LogIdentity known) {
+    /**
+     * Returns what an opened log would return for each group, but changes no file.
+     *
+     * @throws LogDamagedException if acknowledged data is damaged
+     */
+    public static Map<Integer, Restored> restored(LogDevice device, LogIdentity known) {
+        Groups groups = inspect(device, known).groups();
+        Map<Integer, Restored> all = new TreeMap<>();
+        groups.ids()
+                .forEach(id -> all.put(
+                        id, Objects.requireNonNull(groups.find(id)).state.restored()));
+        return all;
+    }
+
+    private static LogRecovery.Inspected inspect(LogDevice device, LogIdentity known) {
         // An inspection creates no segment, so the random source and the clock are unused.
         SegmentFiles files = new SegmentFiles(device, known, new SplittableRandom(0), () -> Instant.EPOCH);
-        LogRecovery.Inspected log = new LogRecovery(files, known, LogOptions.SEGMENT_BYTES_MIN).inspect();
+        return new LogRecovery(files, known, LogOptions.SEGMENT_BYTES_MIN).inspect();
+    }
+
+    private void readLog(LogIdentity known) {
+        LogRecovery.Inspected log = inspect(device, known);
         if (!log.torn().isEmpty()) {
             String what = "the remains of an unfinished write that was never acknowledged";
             harmless(log.torn(), log.tornAt(), what);

@@ -189,6 +189,7 @@ public final class NodeAssembly {
         if (config.client()) {
             return startClient();
         }
+        network.checkStoredMembers(storageProvider);
         Collection<Integer> groups = GroupIds.of(handlers.keySet()).values();
         RestoredCluster restored = new RestoredCluster(config, InitialVoters.named(config));
         ClusterId found = NodeStorage.cluster(config, environment, storageProvider);

@@ -2,20 +2,23 @@ package io.muster.node;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
-import io.muster.Preset;
 import io.muster.apply.Envelope;
 import io.muster.auth.JwtException;
 import io.muster.auth.PeerAuthentication;
 import io.muster.codes.NodeCodes;
+import io.muster.config.ClosedPort;
 import io.muster.config.ClusterKeys;
 import io.muster.config.PermanentMembers;
 import io.muster.discovery.Discovery;
 import io.muster.discovery.DiscoverySource;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.storage.OfflineDataDirectory;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.node.threads.ContainerContext;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.spi.PeerAuthenticator;
 import io.muster.spi.PeerExtensions;
+import io.muster.spi.Storage;
 import io.muster.tls.TransportSecurity;
 import io.muster.transport.CannotListenException;
 import io.muster.transport.HandshakePolicy;
@@ -26,6 +29,7 @@ import io.muster.transport.Transport;
 import io.muster.transport.TransportConfig;
 import io.muster.wire.ClusterId;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -48,6 +52,7 @@ final class NodeNetwork {
     private final @Nullable TransportSecurity security;
     private final @Nullable PeerAuthentication authentication;
     private final DiscoverySource source;
+    private final boolean loopbackOnly;
     private @Nullable Discovery discovery;
 
     NodeNetwork(
@@ -61,6 +66,11 @@ final class NodeNetwork {
         this.schema = schema;
         this.environment = environment;
         this.random = random;
+        // A simulated node has no real port.
+        this.loopbackOnly = !environment.isSimulated() && ClosedPort.applies(config);
+        if (loopbackOnly) {
+            ClosedPort.check(config);
+        }
         this.security = TransportSecurity.of(config);
         ClassLoader application = Thread.currentThread().getContextClassLoader();
         Executor context = task -> {
@@ -96,6 +106,33 @@ final class NodeNetwork {
         }
     }
 
+    /**
+     * Refuses the start of a node without credentials whose data directory lists members on other machines. It would
+     * connect to them, but they could not reach it. The directory stays unchanged.
+     */
+    void checkStoredMembers(Storage storage) {
+        Path directory = config.storage().dataDirectory();
+        if (!loopbackOnly || directory == null) {
+            return;
+        }
+        List<MemberInfo> members = new OfflineDataDirectory(directory, storage, environment).members();
+        // Local nodes that listened on all interfaces have stored the name of their common machine.
+        List<String> ownHosts = members.stream()
+                .filter(member -> member.id().equals(config.node().id())
+                        && !config.peers().single())
+                .map(member -> ClosedPort.hostOf(member.address()))
+                .toList();
+        for (MemberInfo member : members) {
+            String address = member.address();
+            if (!member.id().equals(config.node().id())
+                    && !address.isEmpty()
+                    && ClosedPort.isRemote(address)
+                    && !ownHosts.contains(ClosedPort.hostOf(address))) {
+                throw ClosedPort.refusal(directory + " has the member '" + member.id() + "' at " + address);
+            }
+        }
+    }
+
     Map<String, List<String>> claims(String nodeId) {
         return authentication == null ? Map.of() : authentication.claims(nodeId);
     }
@@ -114,12 +151,7 @@ final class NodeNetwork {
 
     private @Nullable String tlsWarning() {
         if (security == null) {
-            return config.preset() != Preset.PRODUCTION
-                    ? null
-                    : NodeCodes.PORT_UNPROTECTED
-                            + " the cluster port has no authentication or encryption, so any process"
-                            + " that reaches it can join and read all state. Set muster.auth.secret on all nodes;"
-                            + " 'openssl rand -hex 32' creates one";
+            return null;
         }
         String credentials = security.warning();
         return !security.allowsPlain()

@@ -44,7 +44,7 @@ class MusterConfigTest {
         assertTrue(config.peers().single());
         assertEquals(1, config.peers().bootstrapExpect());
         assertTrue(ConfigText.validId(config.node().id()), config.node().id());
-        assertEquals("0.0.0.0", config.node().host());
+        assertEquals("127.0.0.1", config.node().host());
         assertEquals(9993, config.node().port());
         assertEquals(Duration.ofMillis(300), config.timing().heartbeatInterval());
         assertEquals(Duration.ofSeconds(3), config.timing().electionTimeout());
@@ -350,7 +350,10 @@ class MusterConfigTest {
         MusterConfig bound =
                 read("muster.node.host", "10.0.0.7", "muster.node.port", "1234").orThrow();
         assertEquals("10.0.0.7:1234", bound.node().advertise());
-        String wildcard = read("muster.node.port", "1234").orThrow().node().advertise();
+        String wildcard = read("muster.node.port", "1234", "muster.tls.mode", "off")
+                .orThrow()
+                .node()
+                .advertise();
         assertTrue(wildcard.endsWith(":1234") && !wildcard.startsWith("0.0.0.0"), wildcard);
     }
 

@@ -71,6 +71,7 @@ class DiscoveredClusterTest {
                 .property("muster.limits.command-size", "256KiB")
                 .property("muster.disk.low-watermark", "0%")
                 .property("muster.bootstrap.expect", "3")
+                .property("muster.tls.mode", "off")
                 .property("muster.discovery.poll-interval", "200ms")
                 .handler("default", (command, context) -> new byte[] {(byte) count.incrementAndGet()});
     }
@@ -153,6 +154,7 @@ class DiscoveredClusterTest {
         for (int index = 0; index < 3; index++) {
             nodes.add(node(index)
                     .discovery(self -> addresses)
+                    .property("muster.tls.mode", "auto")
                     .property("muster.auth.secret", "0123456789abcdef".repeat(2))
                     .authenticator(peer -> admitted.get() || !peer.nodeId().equals("n2")
                             ? new Accepted(Instant.MAX, Map.of("id", List.of(peer.nodeId())))

@@ -132,7 +132,7 @@ class DiscoveryTest {
     void theLastValidAddressesStayInUseWhenThePeerFileBecomesInvalid(@TempDir Path directory)
             throws InterruptedException, IOException {
         Path file = directory.resolve("peers");
-        Discovery reading = Discovery.inFile(file, PAUSE, answered::release);
+        Discovery reading = new Discovery(file.toString(), () -> PeerFile.read(file), PAUSE, answered::release);
         assertNull(next(reading));
         assertEquals(file + " does not exist", reading.failure());
 

@@ -7,6 +7,7 @@ import io.muster.MembershipException;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.ReadTimeoutException;
+import io.muster.config.ClosedPort;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LoopRequest;
@@ -69,6 +70,16 @@ public final class MembershipRequests {
     }
 
     void change(List<MemberChange> changes, Duration timeout) {
+        for (MemberChange change : changes) {
+            if (!change.address().isEmpty()
+                    && ClosedPort.isRemote(change.address())
+                    && ClosedPort.applies(parts.config())
+                    && !parts.environment().isSimulated()) {
+                throw new MembershipException(
+                        MembershipException.Reason.IMPOSSIBLE,
+                        ClosedPort.message("node '" + change.id() + "' is at " + change.address()));
+            }
+        }
         changes.stream()
                 .filter(change -> change.kind() == MemberChange.Kind.REMOVE)
                 .forEach(change -> TemporaryMembers.checkRemovable(parts, change.id()));

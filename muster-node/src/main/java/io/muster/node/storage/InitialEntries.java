@@ -111,7 +111,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
         return log.restored(group).with(marks.isEmpty() ? null : marks.getFirst());
     }
 
-    private static @Nullable Membership newest(Restored found) {
+    static @Nullable Membership newest(Restored found) {
         List<Entry> configs = found.configs();
         return configs.isEmpty()
                 ? committed(found)

@@ -20,11 +20,13 @@ import io.muster.log.LogFailedException;
 import io.muster.log.LogIdentity;
 import io.muster.log.LogStore;
 import io.muster.log.ReadOnlyDevice;
+import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeMetadata;
 import io.muster.node.peer.NodeMetadataFile;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.platform.FileRetries;
 import io.muster.raft.Entry;
+import io.muster.raft.Restored;
 import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.snapshot.SnapshotStore;
@@ -42,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -122,6 +125,48 @@ public final class OfflineDataDirectory implements DataDirectory {
     @Override
     public Backup restore(InputStream in) {
         return StagedBackup.stage(directory, in);
+    }
+
+    /**
+     * Returns the members in the newest stored configurations, and changes no file. The list is empty if the node has
+     * never met a peer, or if its data cannot be read, which its start then reports or repairs.
+     */
+    public List<MemberInfo> members() {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try {
+            LogDevice device = readOnlyDevice();
+            LogIdentity known = IdentityFile.peek(device).orElse(null);
+            boolean alone = NodeMetadataFile.peek(device)
+                    .filter(metadata -> metadata.peers().isEmpty())
+                    .isPresent();
+            return known == null || alone
+                    ? List.of()
+                    : locked(() -> DirectoryLock.takeToRead(directory), () -> members(device, known));
+        } catch (LogFailedException | LogDamagedException | UncheckedIOException | DeploymentRejectedException e) {
+            return List.of();
+        }
+    }
+
+    private List<MemberInfo> members(LogDevice device, LogIdentity known) {
+        Map<Integer, Restored> groups = new TreeMap<>();
+        try (LogStore custom = custom(device);
+                SnapshotStore snapshots = NodeStorage.snapshots(storage, known.owner(), directory, device)) {
+            if (custom == null) {
+                groups.putAll(LogCheck.restored(device, known));
+            } else {
+                custom.groups().forEach(group -> groups.put(group, custom.restored(group)));
+            }
+            groups.replaceAll((group, log) ->
+                    log.with(snapshots.marks(group).stream().findFirst().orElse(null)));
+        }
+        return groups.values().stream()
+                .flatMap(log -> Stream.ofNullable(InitialEntries.newest(log)))
+                .flatMap(group -> group.members().stream())
+                .map(MemberInfo::of)
+                .distinct()
+                .toList();
     }
 
     private NewCluster newCluster(String confirmation) {

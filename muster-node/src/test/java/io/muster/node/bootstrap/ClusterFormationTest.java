@@ -58,6 +58,7 @@ class ClusterFormationTest extends WithCluster {
     void nodeDoesNotBecomeLeaderIfDnsReturnsNoAddresses() {
         cluster = Cluster.of(directory, 1)
                 .with("muster.discovery.dns", "nobody.invalid")
+                .with("muster.tls.mode", "off")
                 .with("muster.bootstrap.expect", "3");
         Cluster.Member node = cluster.start(0);
         NotReadyException refused = assertThrows(NotReadyException.class, () -> node.write("x", SHORT));
@@ -82,6 +83,7 @@ class ClusterFormationTest extends WithCluster {
             cluster.stop(i);
         }
         cluster.with("muster.discovery.dns", "nobody.invalid")
+                .with("muster.tls.mode", "off")
                 .with("muster.bootstrap.expect", "3")
                 .with("muster.peers", "");
         Cluster.Member alone = cluster.start(0);

@@ -186,7 +186,6 @@ class TlsProcessTest {
                 "untrusted",
                 Map.of("muster.auth.secret", TlsTest.SECRET, "muster.auth.secondary-secret", TlsTest.OTHER));
         assertExcluded("tls_required", Map.of());
-        assertTrue(cluster.node("n3").printed().contains("MUSTER-0720"));
         assertTrue(traffic.bytes() > 10_000);
         assertFalse(traffic.contains(PLANTED));
         for (NodeProcess node : cluster.nodes()) {

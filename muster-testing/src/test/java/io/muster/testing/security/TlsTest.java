@@ -112,9 +112,9 @@ class TlsTest {
     }
 
     @Test
-    void aNodeWithoutTlsWarnsInProductionAndCannotTalkToOneThatRequiresTls() {
+    void aNodeWithoutTlsCannotTalkToOneThatRequiresTls() {
         MusterNode plain = start(1, Map.of("muster.preset", "production"), "");
-        assertTrue(plain.status().warning().startsWith("MUSTER-0720"));
+        assertNull(plain.status().warning());
         assertRejected("bad_magic", "x", Probe.config("x", SECURED));
         assertTrue(Probe.answered(
                 port(1), "x", Probe.config("x", Map.of("muster.auth.secret", SECRET, "muster.tls.mode", "optional"))));
