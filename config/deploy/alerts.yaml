@@ -149,6 +149,15 @@ groups:
           summary: "{{ $labels.group }} on {{ $labels.instance }} is over 80 % full. Remove states or raise muster.shard.max-bytes; see MUSTER-0869."
           remedy: problems.md#budget-filling
 
+      - alert: MusterWorkPaused
+        expr: max by (job) (muster_problems{kind="work-paused"}) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The cluster was restored, and runs no background work until 'muster resume'."
+          remedy: problems.md#work-paused
+
       - alert: MusterTaskNotRunning
         expr: max by (job, kind) (muster_tasks_not_running{kind!="schedule"}) > 0
         for: 5m

@@ -55,6 +55,8 @@ tests:
         values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="backup-failing"}'
         values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="work-paused"}'
+        values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="credentials-expiring"}'
         values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="parked-work"}'
@@ -117,6 +119,7 @@ tests:
           - {labels: '{alertname="MusterNodeUnready"}', value: 1}
           - {labels: '{alertname="MusterBudgetFilling"}', value: 1}
           - {labels: '{alertname="MusterBackupFailing"}', value: 1}
+          - {labels: '{alertname="MusterWorkPaused"}', value: 1}
           - {labels: '{alertname="MusterCredentialsExpiring"}', value: 1}
           - {labels: '{alertname="MusterParkedWork"}', value: 1}
           - {labels: '{alertname="MusterFailedWork"}', value: 1}
@@ -169,6 +172,8 @@ tests:
       - series: 'muster_problems{job="stock",instance="n1",kind="budget-filling"}'
         values: 0x30
       - series: 'muster_problems{job="stock",instance="n1",kind="backup-failing"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="work-paused"}'
         values: 0x30
       - series: 'muster_problems{job="stock",instance="n1",kind="credentials-expiring"}'
         values: 0x30

@@ -135,8 +135,7 @@ class OfflineVerbs extends CommonOptions {
             Backup backup =
                     output.during("restoring", () -> DataDirectory.at(directory).restore(in));
             noteEncryption(backup, keys);
-            output.note("under the name '" + backup.clusterName() + "', the restored cluster runs the work in this"
-                    + " backup. For a copy that starts paused, start the nodes with another muster.cluster.name");
+            output.note("the restored cluster starts with its work paused. Then run 'muster resume'");
             output.result(
                     backup, "restored " + backup + ". Restore it on the other nodes too, then start them in any order");
         }

@@ -5,7 +5,7 @@ import io.muster.service.internal.operations.OperationSender;
 import picocli.CommandLine.Command;
 
 /** The verb {@code resume}. */
-@Command(name = "resume", description = "Lets a copy that was restored under another cluster name run its work.")
+@Command(name = "resume", description = "Lets a cluster that was restored from a backup run its work.")
 final class ResumeVerb implements Runnable {
     private final CommonOptions cli;
 

@@ -97,12 +97,13 @@ class ProblemsPageTest {
             members();
             waitingSwitch();
             browser.awaitText("#problems", "Nothing needs attention");
-            // These take a long time, a rollback or a wrong clock, which this cluster cannot offer.
+            // These take a long time, a rollback, a restore or a wrong clock, which this cluster cannot offer.
             assertEquals(
                     EnumSet.complementOf(EnumSet.of(
                             ProblemKind.FAILURE_DROPPED,
                             ProblemKind.COMPENSATION_SKIPPED,
                             ProblemKind.WRONG_CLOCK,
+                            ProblemKind.WORK_PAUSED,
                             ProblemKind.LASTING_STANDBY)),
                     repaired);
             for (Object line : (List<?>) browser.post("/se/log", Map.of("type", "browser"))) {

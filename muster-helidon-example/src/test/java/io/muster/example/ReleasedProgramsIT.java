@@ -83,7 +83,10 @@ class ReleasedProgramsIT {
 
     /** The tests, as {@code Class#method}, that expect what has changed, each with its step in the changelog. */
     private static final Map<String, String> CHANGED = Map.of(
-            "ManagementIT#aBackupUnderLoadRestoresIntoAFreshCluster", "read the file of 'beans export' as JSON Lines");
+            "ManagementIT#aBackupUnderLoadRestoresIntoAFreshCluster",
+            "read the file of 'beans export' as JSON Lines",
+            "ShardBackupTest#noMessageBetweenShardsIsLostOrDoubled",
+            "run 'muster resume' after a restore");
 
     /** This test was written for SmallRye Config, and does not deploy with the Helidon Config of this module. */
     private static final String NEEDS_SMALLRYE =

@@ -104,7 +104,6 @@ public final class NodeCodes {
     public static final String STATE_NOT_SHOWN = "MUSTER-0756";
     public static final String SNAPSHOTS_UNCOMPRESSED = "MUSTER-0757";
     public static final String COPY_PAUSED = "MUSTER-0758";
-    public static final String RESTORED_WORK_RUNS = "MUSTER-0759";
 
     // Placement of shards
     public static final String NOT_PLACEABLE = "MUSTER-0930";

@@ -111,8 +111,8 @@ public final class StorageKeys {
 
     public static final ConfigKey<Optional<String>> RESTORE_RESUME = KEYS.text("muster.restore.resume")
             .optional()
-            .describe("The `muster.cluster.name` of a [restored copy](backup.md#copies) that may run its work."
-                    + " That cannot be undone.");
+            .describe("The code that the status shows after a restore. It [resumes the work](backup.md#copies) of that"
+                    + " restore only.");
 
     private StorageKeys() {}
 }

@@ -9,6 +9,7 @@ import io.muster.codes.ConfigCodes;
 import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.config.HeapBudget;
+import io.muster.config.StorageKeys;
 import io.muster.node.bootstrap.AutoRepair;
 import io.muster.node.bootstrap.BootstrapHandshake;
 import io.muster.node.bootstrap.ClusterFormation;
@@ -44,6 +45,7 @@ import io.muster.spi.PeerExtensions;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import io.muster.spi.Telemetry;
+import io.muster.status.CopyPause;
 import io.muster.transport.HandshakePolicy;
 import io.muster.transport.Transport;
 import io.muster.wire.ClusterId;
@@ -340,7 +342,9 @@ public final class NodeAssembly {
                     new PeerAdmission(config, commands(), serviceCommands(), metadata, environment);
             peerAdmission.peerRegistry().serveRecords(requests);
             peerAdmission.peerRegistry().share(metrics.telemetry().heapBudget());
-            peerAdmission.peerRegistry().share(metrics.telemetry().copyPause());
+            CopyPause pause = metrics.telemetry().copyPause();
+            pause.identify(RestoredCluster.resumeCode(storage.cluster()), config.get(StorageKeys.RESTORE_RESUME));
+            peerAdmission.peerRegistry().share(pause);
             host.use(peerAdmission.clockGuard().clock());
             List<ClusterId> givenUp = new RestoredCluster(config, InitialVoters.named(config))
                     .abandoned(storage.cluster(), ForcedRecovery.givenUp(storage.identity()));

@@ -2,13 +2,14 @@ package io.muster.status;
 
 import io.muster.MusterNode;
 import io.muster.codes.NodeCodes;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the services whether their cluster is a copy of another one, whose waiting work they must not repeat. This
- * class is thread-safe.
+ * Tells the services whether their cluster was restored from a backup, and must not repeat the work of an original that
+ * may still run. This class is thread-safe.
  */
 public final class CopyPause {
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -16,6 +17,7 @@ public final class CopyPause {
     private volatile boolean paused;
     private volatile boolean resumeWanted;
     private volatile boolean hasWork;
+    private volatile String code = "";
 
     /** Gives the services their node's pause. A node's telemetry implements it. */
     public interface Source {
@@ -48,7 +50,18 @@ public final class CopyPause {
         return ended.copy();
     }
 
-    /** Returns whether {@link #resume} was called. */
+    /**
+     * Sets the code of this cluster's restore, and resumes if the operator has configured it. No other restore has the
+     * same code, so a setting that is left over or inherited has no effect.
+     */
+    public void identify(String ownCode, Optional<String> configured) {
+        code = ownCode;
+        if (configured.filter(ownCode::equals).isPresent()) {
+            resumeWanted = true;
+        }
+    }
+
+    /** Returns whether the pause is to end. */
     public boolean isResumeWanted() {
         return resumeWanted;
     }
@@ -70,10 +83,10 @@ public final class CopyPause {
     public @Nullable String warning() {
         return paused && hasWork
                 ? NodeCodes.COPY_PAUSED
-                        + " this cluster is a copy, restored under another cluster name. Its jobs, workflows,"
-                        + " consumers, schedules, singletons and outbox are paused. Once it cannot reach the"
-                        + " systems of the original, run 'muster resume', or set muster.restore.resume to this"
-                        + " cluster's name"
+                        + " this cluster was restored from a backup, so its jobs, workflows, consumers, schedules,"
+                        + " singletons and outbox are paused. Once the original has stopped, or this cluster cannot"
+                        + " reach its systems, run 'muster resume', or restart a member with muster.restore.resume="
+                        + code
                 : null;
     }
 }

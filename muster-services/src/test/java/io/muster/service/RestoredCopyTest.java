@@ -10,6 +10,7 @@ import io.muster.MusterNode;
 import io.muster.service.backup.internal.CopyResumption;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
+import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.job.JobOptions;
 import io.muster.service.schedule.Schedule;
 import io.muster.service.workflow.StartOptions;
@@ -30,10 +31,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup that is restored under another cluster name repeats none of the original's work. */
+/** A restored cluster repeats none of the original's work, and deletes none of its backups. */
 @Tag("slow")
 class RestoredCopyTest {
     private static final String NAME = "muster.cluster.name";
+    private static final String RESUME = "muster.restore.resume";
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final Set<String> ALL = Set.of("job", "consumer", "schedule", "entity");
 
@@ -160,10 +162,8 @@ class RestoredCopyTest {
     }
 
     @Test
-    void thePauseOutlastsABackupAndAForcedRecovery() {
+    void thePauseOutlastsAForcedRecovery() {
         restoreAs("staging");
-        restoreAs("staging");
-        assertPaused();
         sim.ids().forEach(sim::crash);
         sim.forceNewCluster("n2");
         sim.restart("n2");
@@ -183,14 +183,12 @@ class RestoredCopyTest {
     }
 
     @Test
-    void theSameNameIsNoCopy() {
-        try (LogLines log = new LogLines("io.muster")) {
-            restoreAs("production");
-            assertEquals(ALL, ran);
-            assertEquals(1, log.with("MUSTER-0759").size());
-            restoreAs("staging");
-            assertEquals(1, log.with("MUSTER-0759").size());
-        }
+    void aRestoreUnderTheSameNameIsPausedAndListed() {
+        keys.put(RESUME, "production");
+        restoreAs("production");
+        assertPaused();
+        assertTrue(services.get("n2").unwrap(ProblemMonitor.class).view().problems().stream()
+                .anyMatch(problem -> problem.kind().equals("work-paused")));
     }
 
     @Test
@@ -245,11 +243,19 @@ class RestoredCopyTest {
     }
 
     @Test
-    void aPropertyResumesOnlyTheCopyThatItNames() {
-        keys.put("muster.restore.resume", "staging");
-        restoreAs("preview");
-        assertPaused();
+    void thePropertyOfOneMemberResumesAllForOneRestoreOnly() {
         restoreAs("staging");
+        keys.put(
+                RESUME,
+                String.valueOf(sim.node("n1").glance("muster-topics").warning())
+                        .replaceAll("(?s).*resume=(\\w+).*", "$1"));
+        sim.restart("n2");
+        sim.runFor(WAIT.multipliedBy(2));
         assertEquals(ALL, ran);
+        sim.ids().forEach(id -> assertFalse(saysPaused(id), id));
+
+        restoreAs("staging");
+        ran.clear();
+        assertPaused();
     }
 }

@@ -14,6 +14,7 @@ import io.muster.service.schedule.Schedule;
 import io.muster.service.topic.Subscription;
 import io.muster.service.topic.internal.ChangeSource;
 import io.muster.service.topic.internal.TopicModule;
+import io.muster.status.CopyPause;
 import io.muster.testing.scale.Timeouts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -61,6 +62,7 @@ class RestoredServicesTest {
                 Service.COLLECTIONS,
                 Service.TOPICS);
         ((TopicModule) services.topics()).relay(MusterNode.DEFAULT_GROUP, source);
+        var unused = CopyPause.of(services.node()).resume();
         return services;
     }
 

@@ -2,14 +2,21 @@ package io.muster.testing;
 
 import io.muster.MusterNode;
 import io.muster.config.ClientIds;
+import io.muster.config.StorageKeys;
+import io.muster.node.backup.format.BackupManifest;
 import io.muster.platform.ThreadClock;
 import io.muster.spi.CommandHandler;
+import io.muster.status.CopyPause;
 import io.muster.testing.host.PlainMachine;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
 import io.muster.testing.sim.SimRecovery;
 import io.muster.testing.sim.SimWorld;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +62,7 @@ public final class SimNodes implements AutoCloseable {
     private final Consumer<MusterNode> onStart;
     private final Consumer<MusterNode> beforeStop;
     private final Map<String, MusterNode> started = new TreeMap<>();
+    private String restoredName = "";
 
     private SimNodes(Builder builder) {
         SimOptions options = SimOptions.THREE_NODES.withNodes(builder.nodes).withGroups(0);
@@ -172,6 +180,10 @@ public final class SimNodes implements AutoCloseable {
         MusterNode node =
                 PlainMachine.start(world, machine(id), recovery.isForced() ? 0 : initialVoters, keys, groups.apply(id));
         started.put(ClientIds.nameOf(id), node);
+        if (node.config().node().clusterName().equals(restoredName)
+                && node.config().get(StorageKeys.RESTORE_RESUME).isEmpty()) {
+            var unused = CopyPause.of(node).resume();
+        }
         onStart.accept(node);
     }
 
@@ -190,12 +202,19 @@ public final class SimNodes implements AutoCloseable {
 
     /**
      * Simulates restoring the cluster from a backup. Crashes all nodes, erases their data and sets {@code
-     * muster.restore.from} to the backup. The test must then {@link #restart} the nodes, in any order.
+     * muster.restore.from} to the backup. The test must then {@link #restart} the nodes, in any order. If they have
+     * the cluster name of the backup and no {@code muster.restore.resume}, their work is resumed at once, as by an
+     * operator.
      *
      * @param backup a backup taken since the last disaster recovery; it must exist for as long as wiped nodes are
      *     restarted
      */
     public void restore(Path backup) {
+        try (DataInputStream in = new DataInputStream(Files.newInputStream(backup))) {
+            restoredName = BackupManifest.read(in).cluster();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         recovery.restore(backup);
     }
 

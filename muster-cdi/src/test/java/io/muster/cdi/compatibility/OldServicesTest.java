@@ -14,6 +14,7 @@ import io.muster.cdi.compatibility.ReleasedCode.Job;
 import io.muster.cdi.compatibility.ReleasedCode.Note;
 import io.muster.cdi.compatibility.ReleasedStream.Sold;
 import io.muster.service.Services;
+import io.muster.service.backup.internal.CopyResumption;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.StoredMessage;
@@ -144,6 +145,7 @@ class OldServicesTest {
                 Files.exists(keys) ? Map.of("muster.backup.key-file", keys.toString()) : Map.of();
         try (ReleasedCluster cluster = new ReleasedCluster(root, 1, properties)) {
             cluster.awaitLeaders();
+            assertEquals(List.of(), new CopyResumption(cluster.first().node()).resumeAll(TIMEOUT));
             finish(cluster, true);
         }
     }

@@ -87,9 +87,7 @@ public final class OnlineBackup {
                     now,
                     parts.config().node(),
                     List.copyOf(saved.keySet()),
-                    options.withSource(
-                            backupId.getAsLong(),
-                            parts.context().metrics().telemetry().copyPause().isPaused()),
+                    options.withBackupId(backupId.getAsLong()),
                     (part, to) -> Objects.requireNonNull(saved.get(part)).copy(part, to));
         } catch (IOException | UncheckedIOException e) {
             throw new BackupException(

@@ -113,6 +113,11 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
         return new ClusterId(empty().high(), ((long) fingerprint(backup) << Integer.SIZE) | unique);
     }
 
+    /** Returns the value of {@code muster.restore.resume} for a cluster. Its prefix makes it text in YAML. */
+    public static String resumeCode(ClusterId cluster) {
+        return "r" + HexFormat.of().toHexDigits((int) cluster.low());
+    }
+
     private static int fingerprint(StagedBackup backup) {
         return HexFormat.fromHexDigits(backup.description().sha256(), 0, 8);
     }

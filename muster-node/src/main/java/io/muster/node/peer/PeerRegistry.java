@@ -3,7 +3,6 @@ package io.muster.node.peer;
 import io.muster.MusterConfig;
 import io.muster.Requests;
 import io.muster.config.HeapBudget;
-import io.muster.config.StorageKeys;
 import io.muster.status.CopyPause;
 import io.muster.wire.ClusterTraits;
 import io.muster.wire.HandshakeInfo;
@@ -394,19 +393,11 @@ public final class PeerRegistry {
     /** Keeps the services informed of whether this cluster is a paused copy. */
     public void share(CopyPause services) {
         pause = services;
-        pause.follow(metadata.current().traits().isPaused() && !resumes(), false);
-    }
-
-    private boolean resumes() {
-        // The property names the cluster, because a later copy may inherit it.
-        return pause.isResumeWanted()
-                || config.get(StorageKeys.RESTORE_RESUME)
-                        .filter(config.node().clusterName()::equals)
-                        .isPresent();
+        pause.follow(metadata.current().traits().isPaused() && !pause.isResumeWanted(), false);
     }
 
     private void adopt(ClusterTraits known) {
-        ClusterTraits next = known.isPaused() && resumes() ? known.afterResume() : known;
+        ClusterTraits next = known.isPaused() && pause.isResumeWanted() ? known.afterResume() : known;
         if (!next.equals(metadata.current().traits())) {
             metadata.change(metadata.current().withTraits(next));
         }

@@ -15,7 +15,6 @@ import io.muster.log.LogOwner;
 import io.muster.log.LogStore;
 import io.muster.node.backup.format.BackupFormat;
 import io.muster.node.backup.format.BackupKeys;
-import io.muster.node.backup.format.BackupManifest;
 import io.muster.node.peer.NodeMetadata;
 import io.muster.node.peer.NodeMetadataFile;
 import io.muster.node.telemetry.NodeLogger;
@@ -33,9 +32,7 @@ import io.muster.snapshot.SnapshotWriter;
 import io.muster.spi.Storage;
 import io.muster.wire.ClusterId;
 import io.muster.wire.ClusterTraits;
-import io.muster.wire.Hello;
 import io.muster.wire.NodeKey;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -68,10 +65,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StagedBackup {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final String WORK_RUNS = NodeCodes.RESTORED_WORK_RUNS
-            + " this cluster is restored under the name of the backup, so its jobs, workflows, consumers and schedules"
-            + " will run. If the original cluster still runs, stop these nodes now, empty their data directories, and"
-            + " restore under another muster.cluster.name: such a copy starts paused";
     private static final String KEY = StorageKeys.RESTORE_FROM.name();
     private static final String STAGED = "restore.backup";
 
@@ -281,9 +274,6 @@ public final class StagedBackup {
                 }
                 disk.forceDirectory("");
             }
-            if (!traits().copy()) {
-                System.getLogger("io.muster").log(Level.WARNING, WORK_RUNS);
-            }
             write(device, new UUID(cluster.high(), cluster.low()), progress);
             disk.delete(source.configured ? INCOMPLETE : UNPACKING);
             disk.forceDirectory("");
@@ -324,22 +314,13 @@ public final class StagedBackup {
         return Files.newInputStream(source.configured ? source.file : directory.resolve(UNPACKING));
     }
 
-    private ClusterTraits traits() throws IOException {
-        try (DataInputStream in = new DataInputStream(open())) {
-            BackupManifest manifest = BackupManifest.read(in);
-            boolean renamed = !Hello.plainName(manifest.cluster())
-                    .equals(Hello.plainName(config.node().clusterName()));
-            return new ClusterTraits(renamed || manifest.paused(), false);
-        }
-    }
-
     private void write(LogDevice device, UUID fresh, Runnable progress) throws IOException {
         String id = config.node().id();
         Optional<LogIdentity> known = IdentityFile.peek(device);
         LogOwner owner = new LogOwner(known.map(LogIdentity::clusterId).orElse(fresh), id, NodeKey.of(id));
         NodeMetadataFile file = NodeMetadataFile.open(
                 device, NodeMetadata.fresh(environment.random().nextLong() | 1, false));
-        NodeMetadata metadata = file.metadata().withTraits(traits());
+        NodeMetadata metadata = file.metadata().withTraits(ClusterTraits.RESTORED);
         file.write(metadata);
         Payload alone = ForcedRecovery.alone(owner, metadata.directoryId());
         LogOpener opener = new LogOpener(config, storage, directory, device, environment.random(), environment.clock());

@@ -31,9 +31,6 @@ public record BackupManifest(
     private static final String INVALID = "its manifest is invalid";
 
     /** Follows the node id. Older versions only display that text, whereas they would reject a new field. */
-    private static final String PAUSED = " (paused copy)";
-
-    /** Follows the node id in the same way, with the backup id of the cluster. It tells whose backup a file is. */
     private static final String BACKUP_ID = " (backup id ";
 
     /**
@@ -46,9 +43,7 @@ public record BackupManifest(
                 options.isPlain() ? 1 : 2,
                 Instant.ofEpochMilli(time.toEpochMilli()),
                 node.clusterName(),
-                node.id()
-                        + (options.paused() ? PAUSED : "")
-                        + (options.backupId() == 0 ? "" : BACKUP_ID + Long.toHexString(options.backupId()) + ")"),
+                node.id() + (options.backupId() == 0 ? "" : BACKUP_ID + Long.toHexString(options.backupId()) + ")"),
                 parts,
                 options.description(),
                 options.compression(),
@@ -113,11 +108,6 @@ public record BackupManifest(
             out.writeUTF(salt);
         }
         return bytes.toByteArray();
-    }
-
-    /** Returns whether the saved cluster was a copy that had not been resumed. */
-    public boolean paused() {
-        return node.contains(PAUSED);
     }
 
     boolean encrypted() {

@@ -6,10 +6,9 @@ import io.muster.config.StorageKeys;
 /**
  * How one backup is written. A compression level of 0 means none.
  *
- * @param paused whether a cluster restored from it starts paused, even under the same name
  * @param backupId the id by which the cluster that writes it recognizes its own backups, or 0
  */
-public record BackupOptions(String description, int compression, BackupKeys keys, boolean paused, long backupId) {
+public record BackupOptions(String description, int compression, BackupKeys keys, long backupId) {
     private static final int DESCRIPTION_MAX = 1000;
 
     /**
@@ -24,9 +23,9 @@ public record BackupOptions(String description, int compression, BackupKeys keys
         }
     }
 
-    /** Creates the options of a cluster that is not paused. */
+    /** Creates the options of a backup without a backup id. */
     public BackupOptions(String description, int compression, BackupKeys keys) {
-        this(description, compression, keys, false, 0);
+        this(description, compression, keys, 0);
     }
 
     /**
@@ -38,8 +37,8 @@ public record BackupOptions(String description, int compression, BackupKeys keys
         return new BackupOptions(description, level, BackupKeys.of(config));
     }
 
-    public BackupOptions withSource(long id, boolean pausedCopy) {
-        return new BackupOptions(description, compression, keys, pausedCopy, id);
+    public BackupOptions withBackupId(long id) {
+        return new BackupOptions(description, compression, keys, id);
     }
 
     boolean isPlain() {

@@ -59,7 +59,7 @@ public enum Operation {
             "Voids the write at which a group has stopped, although it may have been answered.")),
     CLOCK_ACCEPT(change(
             "clock/accept", "", "Declares the present clocks to be right, and ends the effects of a wrong one.")),
-    RESUME(change("resume", "", "Lets a copy that was restored under another cluster name run its work.")),
+    RESUME(change("resume", "", "Lets a cluster that was restored from a backup run its work.")),
     ERASE(change(
             "erase", "", "Removes deleted values from the files of all members, and names what still holds them.")),
     LOG_COMPACT(change(

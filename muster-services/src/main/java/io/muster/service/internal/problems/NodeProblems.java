@@ -27,6 +27,7 @@ final class NodeProblems {
             Map.entry(NodeCodes.REPLAYED_BY_CHANGED_CODE, ProblemKind.FORK),
             Map.entry(NodeCodes.TRIAL_FAILED, ProblemKind.SWITCH_WAITING),
             Map.entry(NodeCodes.SWITCH_WAITS, ProblemKind.SWITCH_WAITING),
+            Map.entry(NodeCodes.COPY_PAUSED, ProblemKind.WORK_PAUSED),
             Map.entry(NodeCodes.LASTING_STANDBY, ProblemKind.LASTING_STANDBY),
             Map.entry(NodeCodes.DISK_NEARLY_FULL, ProblemKind.BUDGET_FILLING),
             Map.entry(NodeCodes.OVERLOADED, ProblemKind.OVERLOAD),

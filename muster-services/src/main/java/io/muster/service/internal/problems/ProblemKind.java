@@ -12,6 +12,7 @@ public enum ProblemKind {
     NODE_ABSENT("Node absent", true),
     NODE_UNREADY("Node unready", true),
     RELAY_STALLED("Relay stalled", true),
+    WORK_PAUSED("Work paused", true),
     TASK_NOT_RUNNING("Task not running", true),
     STUCK_WORK("Stuck work", true),
     WRONG_CLOCK("Wrong clock", true),

@@ -10,6 +10,7 @@ import io.muster.Preset;
 import io.muster.json.Json;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.backup.internal.CopyResumption;
 import io.muster.service.entity.DeadLetterException;
 import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.EntityType;
@@ -160,7 +161,9 @@ class SqlRestoreTest {
 
     private Services restore() throws Exception {
         DataDirectory.at(directory.resolve("new")).restore(new ByteArrayInputStream(backup.toByteArray()));
-        return start("new");
+        Services restored = start("new");
+        assertEquals(List.of(), new CopyResumption(restored.node()).resumeAll(LIMIT));
+        return restored;
     }
 
     private static void ship(Services services, String key, String address) {

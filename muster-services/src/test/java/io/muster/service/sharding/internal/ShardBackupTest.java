@@ -7,6 +7,7 @@ import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.backup.internal.CopyResumption;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.EntityType;
@@ -103,6 +104,7 @@ class ShardBackupTest {
         DataDirectory.at(directory.resolve("restored")).restore(new ByteArrayInputStream(out.toByteArray()));
         try (Services restored = start("restored")) {
             Entities<Player> players = register(restored, false);
+            assertEquals(List.of(), new CopyResumption(restored.node()).resumeAll(TIMEOUT));
             Await.until(
                     "all coins are kept",
                     TIMEOUT,
