@@ -47,7 +47,8 @@ public final class ClusterKeys {
     public static final ConfigKey<String> CLUSTER_NAME = KEYS.text("muster.cluster.name")
             .component(config -> config.node().clusterName())
             .byDefault("muster")
-            .describe("Checked in the handshake: nodes with another cluster name are rejected.");
+            .describe("Checked in the handshake: nodes with another cluster name are rejected."
+                    + " A new cluster with a database, Temporal or discovery must set it.");
 
     public static final ConfigKey<List<MusterConfig.Peer>> PEERS = KEYS.peers("muster.peers")
             .component(config -> config.peers().list())

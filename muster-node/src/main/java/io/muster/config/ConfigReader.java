@@ -411,11 +411,12 @@ public final class ConfigReader {
         if (hasRole("client")) {
             beans.put(ClusterKeys.ROLE.name(), "client");
         }
-        // Setting this key to its default has a meaning, which its component cannot show.
-        if (values.explicit(RuntimeKeys.IDEMPOTENCY_MAX) != null
-                && canonical(RuntimeKeys.IDEMPOTENCY_MAX)
-                        .equals(ConfigText.canonicalDefault(RuntimeKeys.IDEMPOTENCY_MAX.definition(), preset))) {
-            beans.put(RuntimeKeys.IDEMPOTENCY_MAX.name(), canonical(RuntimeKeys.IDEMPOTENCY_MAX));
+        // Setting these keys to their default has a meaning, which their components cannot show.
+        for (ConfigKey<?> key : List.of(RuntimeKeys.IDEMPOTENCY_MAX, ClusterKeys.CLUSTER_NAME)) {
+            if (values.explicit(key) != null
+                    && canonical(key).equals(ConfigText.canonicalDefault(key.definition(), preset))) {
+                beans.put(key.name(), canonical(key));
+            }
         }
         return beans;
     }

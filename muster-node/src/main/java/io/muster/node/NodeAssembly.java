@@ -8,6 +8,7 @@ import io.muster.apply.TypedStateMachine;
 import io.muster.codes.ConfigCodes;
 import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
+import io.muster.config.ClusterName;
 import io.muster.config.HeapBudget;
 import io.muster.config.StorageKeys;
 import io.muster.node.bootstrap.AutoRepair;
@@ -50,8 +51,10 @@ import io.muster.transport.HandshakePolicy;
 import io.muster.transport.Transport;
 import io.muster.wire.ClusterId;
 import io.muster.wire.HandshakeInfo;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -212,6 +215,10 @@ public final class NodeAssembly {
             return waiting(
                     policy, transport -> new ClusterFormation(config, transport, policy, network.discovery(transport)));
         }
+        if (!cluster.known() && others.isEmpty() && !environment.isSimulated()) {
+            ClusterName.checkNew(config);
+            markIfUnnamed();
+        }
         NodeStorage.Origin origin = others.stream()
                 .filter(restored::matches)
                 .findFirst()
@@ -229,6 +236,19 @@ public final class NodeAssembly {
                     new BootstrapHandshake(false, environment),
                     transport ->
                             new AutoRepair(config, damage, data, cluster, transport, network.discovery(transport)));
+        }
+    }
+
+    /** Leaves the mark for {@link ClusterName#checkDatabase}, because a database may be set after the start. */
+    private void markIfUnnamed() {
+        Path directory = config.storage().dataDirectory();
+        if (directory != null && ClusterName.isMissing(config)) {
+            try {
+                Files.write(directory.resolve(ClusterName.UNNAMED), new byte[0]);
+            } catch (IOException e) {
+                // Opening the storage reports an unusable directory.
+                LOG.log(Level.DEBUG, "cannot mark " + directory, e);
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.ClusterName;
 import io.muster.config.JdkModules;
 import io.muster.service.backup.internal.BackupSchedule;
 import io.muster.service.backup.internal.ClusterErasure;
@@ -223,6 +224,9 @@ public final class Services implements AutoCloseable {
         if (node != null) {
             throw new IllegalStateException("these services already run on a node: prepare new ones for each start");
         }
+        if (database.source() != null) {
+            ClusterName.checkDatabase(config);
+        }
         alerts.filter(any -> !config.client()).ifPresent(webhook -> webhook.start(running));
         if (!config.membership().witness()) {
             sql.start(running.host());
@@ -398,8 +402,10 @@ public final class Services implements AutoCloseable {
      * Sets the database of the methods with {@code sql = true}, which wait until there is one.
      *
      * @param database a pool of connections to PostgreSQL, MariaDB or MySQL
+     * @throws io.muster.DeploymentRejectedException if the cluster was created without a name, and still has none
      */
     public void useDataSource(DataSource database) {
+        ClusterName.checkDatabase(config);
         this.database.use(Objects.requireNonNull(database, "database"));
     }
 

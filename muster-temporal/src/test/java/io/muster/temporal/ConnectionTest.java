@@ -151,6 +151,7 @@ class ConnectionTest {
     private void startWorkflow() {
         MusterNode.Builder node = MusterNode.builder()
                 .preset(Preset.DEVELOPMENT)
+                .clusterName("muster")
                 .nodeId("n1")
                 .host("127.0.0.1")
                 .port(0)

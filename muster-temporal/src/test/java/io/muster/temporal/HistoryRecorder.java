@@ -63,6 +63,7 @@ public final class HistoryRecorder {
     private static MusterNode.Builder node(TemporalServer server) {
         return MusterNode.builder()
                 .preset(Preset.DEVELOPMENT)
+                .clusterName("muster")
                 .nodeId("n1")
                 .host("127.0.0.1")
                 .port(0)

@@ -102,6 +102,7 @@ class TemporalEngineTest extends WorkflowEngineContract {
         close();
         MusterNode.Builder node = MusterNode.builder()
                 .preset(Preset.DEVELOPMENT)
+                .clusterName("muster")
                 .nodeId("n1")
                 .host("127.0.0.1")
                 .port(0)

@@ -106,6 +106,7 @@ class TemporalOperationsTest {
         services = Services.start(
                 MusterNode.builder()
                         .preset(Preset.DEVELOPMENT)
+                        .clusterName("muster")
                         .nodeId("n1")
                         .host("127.0.0.1")
                         .port(0)

@@ -24,6 +24,7 @@ import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.CallerSessions;
 import io.muster.cdi.extension.validation.checks.LocalValueCheck;
 import io.muster.cdi.extension.validation.flow.ReadAnalysis;
+import io.muster.config.ClusterName;
 import io.muster.read.ClientSession;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.Telemetry;
@@ -268,7 +269,7 @@ public final class MusterLifecycle {
                 local.contextUses());
         router.recordIn(startup);
         MusterNode node = MusterNode.start(
-                deployment.config(),
+                services.needsDatabase() ? ClusterName.withDatabase(deployment.config()) : deployment.config(),
                 services.after(handlers),
                 0,
                 StorageLookup.find(container),

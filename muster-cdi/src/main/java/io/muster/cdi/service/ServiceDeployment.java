@@ -45,6 +45,7 @@ public final class ServiceDeployment implements Addon.Deployed {
     private final Supplier<Services> factory;
     private final MusterConfig config;
     private final DeclaredNames names;
+    private final boolean needsDatabase;
     private final AtomicBoolean started = new AtomicBoolean();
     private volatile Services services;
     private volatile Optional<RenameCheck> renames = Optional.empty();
@@ -54,6 +55,7 @@ public final class ServiceDeployment implements Addon.Deployed {
     private ServiceDeployment(List<ServiceBinding> bindings, Supplier<Services> factory, Inspection inspection) {
         this.config = inspection.config();
         this.names = inspection.names();
+        this.needsDatabase = !inspection.databaseUsers().isEmpty();
         this.bindings = bindings;
         this.factory = factory;
         this.services = factory.get();
@@ -171,6 +173,11 @@ public final class ServiceDeployment implements Addon.Deployed {
 
     Services services() {
         return services;
+    }
+
+    @Override
+    public boolean needsDatabase() {
+        return needsDatabase;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.muster.cdi.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import jakarta.transaction.Transactional;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -128,6 +130,16 @@ class SqlBindingTest {
         assertRefused("MUSTER-1649 LedgerEntity.book: has sql = true but no database", LedgerEntity.class);
         assertRefused("several DataSource beans", LedgerEntity.class, Databases.class);
         withoutKey(Unsupported.class).close();
+    }
+
+    @Test
+    void aNewClusterWithAStepNeedsANameBeforeItStoresAnything() {
+        Map<String, String> unnamed = Map.of("muster.preset", "development", "muster.data.dir", directory.toString());
+        String message = assertThrows(
+                        RuntimeException.class, () -> Container.with(unnamed, LedgerEntity.class, Unsupported.class))
+                .getMessage();
+        assertTrue(message.contains("MUSTER-1521 muster.cluster.name: a new cluster with a database"), message);
+        assertFalse(Files.exists(directory.resolve("node.id")));
     }
 
     @Test

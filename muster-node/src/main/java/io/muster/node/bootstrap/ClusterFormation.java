@@ -2,6 +2,7 @@ package io.muster.node.bootstrap;
 
 import io.muster.MusterConfig;
 import io.muster.codes.ConfigCodes;
+import io.muster.config.ClusterName;
 import io.muster.discovery.Discovery;
 import io.muster.node.storage.InitialVoters;
 import io.muster.node.storage.NodeStorage;
@@ -147,6 +148,9 @@ public final class ClusterFormation implements StartupPhase {
             return cluster.known() ? Optional.of(NodeStorage.Origin.joining(cluster)) : Optional.empty();
         }
         if (hasEnoughPeers() && restoring().isEmpty()) {
+            if (!cluster.known()) {
+                ClusterName.checkNew(config);
+            }
             NodeStorage.Origin initialVoters = NodeStorage.Origin.bootstrapping(
                     InitialVoters.of(initialVoters()), config.node().clusterName());
             boolean ours = !cluster.known() || cluster.equals(initialVoters.cluster());

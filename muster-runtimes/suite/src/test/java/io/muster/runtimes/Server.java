@@ -116,6 +116,7 @@ final class Server implements AutoCloseable {
                         "the secret of the runtime suite's nodes",
                         "MP_HEALTH_DEFAULT_READINESS_EMPTY_RESPONSE",
                         "DOWN"));
+        builder.environment().put("MUSTER_CLUSTER_NAME", "muster");
         builder.environment().put("MUSTER_SCHEDULING_ADOPT", "true");
         builder.environment().put("MUSTER_MANAGEMENT_ADMIN_TOKEN", TOKEN);
         builder.environment().put("MUSTER_MANAGEMENT_ALLOW_WRITES", "true");

@@ -73,6 +73,9 @@ public interface Addon {
         /** Returns the given groups of the application, followed by the groups of the services. */
         Map<String, CommandHandler> after(Map<String, CommandHandler> groups);
 
+        /** Returns whether the application has SQL steps or an outbox. */
+        boolean needsDatabase();
+
         /** Declares the jobs and workflows. Call it before the node starts, because replayed writes may start them. */
         void declare(BeanContainer container);
 

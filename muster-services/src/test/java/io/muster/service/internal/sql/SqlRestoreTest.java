@@ -136,6 +136,7 @@ class SqlRestoreTest {
     private Services start(String name) {
         MusterNode.Builder node = MusterNode.builder()
                 .preset(Preset.DEVELOPMENT)
+                .clusterName("shop")
                 .nodeId("n1")
                 .port(0)
                 .dataDirectory(directory.resolve(name))
