@@ -52,9 +52,9 @@ public @interface Write {
      * command. By default, changes made before an exception are kept.
      *
      * <p>Every replica encodes the whole state of these beans before each call, so the cost grows with the state, not
-     * with the change. Only the method that the caller invokes counts, not a nested write. In a cluster without
-     * releases, do not change this value on a method that has been called, because replaying its log entries would give
-     * another state.
+     * with the change. Only the outermost write rolls back, so deployment refuses a write that calls this method unless
+     * it has {@code rollback = true} too and lets the exception pass. In a cluster without releases, do not change this
+     * value on a method that has been called, because replaying its log entries would give another state.
      */
     boolean rollback() default false;
 }

@@ -37,6 +37,7 @@ class RollbackTest {
         }
 
         @Write
+        @DeterminismReviewed("MUSTER-1153: shows that only the outermost write rolls back")
         public void placeWithoutRollback(String order) {
             place(order);
         }

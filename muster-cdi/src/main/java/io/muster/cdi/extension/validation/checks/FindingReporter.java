@@ -124,7 +124,9 @@ record FindingReporter(
             }
         }
         reportImplicit(sources);
-        reportLateException();
+        if (!problems.has(DeploymentErrors.ROLLBACK_IGNORED, table.where(method))) {
+            reportLateException();
+        }
         reportPassword();
         if (flow.trace().startsWork && table.migrations().containsValue(method)) {
             problems.report(

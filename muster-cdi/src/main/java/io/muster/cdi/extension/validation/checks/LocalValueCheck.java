@@ -366,6 +366,7 @@ public final class LocalValueCheck {
     }
 
     private void reportWrite(Method method, Analysis analysis, Severity severity) {
+        new RollbackCheck(table, method, analysis.flow().sites(), severity, problems).run();
         FindingReporter reporter =
                 new FindingReporter(table, method, analysis.flow(), analysis.findings(), certain, problems);
         reporter.inWrite(data, bean.own() != null);

@@ -27,7 +27,7 @@ public final class CallChain {
     public record Site(CallChain chain, int index) {
         /** Returns the calls that lead to this instruction, the outermost first, and then the instruction itself. */
         public List<Site> path() {
-            List<Site> path = chain.caller == null ? new ArrayList<>() : new Site(chain.caller, chain.calledAt).path();
+            List<Site> path = chain.calls();
             path.add(this);
             return path;
         }
@@ -58,6 +58,11 @@ public final class CallChain {
         return callees.computeIfAbsent(
                 new Callee(index, owner, callee, calleeReviewed),
                 key -> new CallChain(this, index, owner, callee, reviewed || calleeReviewed));
+    }
+
+    /** Returns the calls that lead to the last method, the outermost first. */
+    public List<Site> calls() {
+        return caller == null ? new ArrayList<>() : new Site(caller, calledAt).path();
     }
 
     public Class<?> type() {

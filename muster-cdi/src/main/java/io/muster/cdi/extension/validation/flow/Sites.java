@@ -3,10 +3,12 @@ package io.muster.cdi.extension.validation.flow;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody;
 import io.muster.bytecode.MethodBody.Instruction;
+import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.Places;
 import io.muster.cdi.extension.validation.flow.CallChain.Site;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Sites {
     private record Code(ClassFile file, MethodBody body) {}
 
-    private final Map<CallChain, Code> methods = new HashMap<>();
+    private final Map<CallChain, Code> methods = new LinkedHashMap<>();
     private final Map<Site, BitSet> later = new HashMap<>();
 
     void add(CallChain chain, ClassFile file, MethodBody body) {
@@ -29,6 +31,26 @@ public final class Sites {
     MethodBody body(CallChain chain) {
         Code code = methods.get(chain);
         return code == null ? null : code.body();
+    }
+
+    /** Returns the analyzed methods, once for each chain of calls. */
+    public List<CallChain> chains() {
+        return List.copyOf(methods.keySet());
+    }
+
+    /** Returns whether the method of a site can return normally after an exception at that site. */
+    public boolean survivesException(Site site) {
+        MethodBody body = body(site.chain());
+        if (body == null) {
+            return false;
+        }
+        List<Integer> handlers = body.handlers().stream()
+                .filter(handler -> handler.covers(site.index()))
+                .map(MethodBody.Handler::target)
+                .toList();
+        return Loops.reachable(body.instructions(), handlers, any -> false).stream()
+                .map(at -> body.instructions().get(at).opcode())
+                .anyMatch(opcode -> opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN);
     }
 
     /** Returns the calls, method references and field accesses of all analyzed methods that pass a test. */
