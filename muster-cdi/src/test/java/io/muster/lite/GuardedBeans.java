@@ -1,6 +1,7 @@
 package io.muster.lite;
 
 import io.muster.cdi.CallOptions;
+import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Replicated;
 import jakarta.annotation.Priority;
 import jakarta.annotation.security.RolesAllowed;
@@ -119,7 +120,8 @@ final class GuardedBeans {
 
         @RolesAllowed("manager")
         @Replicated
-        public void warningIgnoredRole() {
+        @DeterminismReviewed("MUSTER-1021: shows that an ignored role is no guard")
+        public void ignoredRole() {
             cash /= 2;
         }
 
@@ -241,7 +243,7 @@ final class GuardedBeans {
         @Replicated
         public void quietAsInThisContainer() {
             guarded();
-            safe.warningIgnoredRole();
+            safe.ignoredRole();
         }
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.Container;
+import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Replicated;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -155,6 +156,18 @@ class OneMessageTest {
             hashes.add(digest(document));
         }
 
+        @Replicated
+        public void register(byte[] passwordHash, String address) throws NoSuchAlgorithmException {
+            hashes.add(passwordHash);
+            hashes.add(digest(address));
+        }
+
+        @Replicated
+        @DeterminismReviewed("MUSTER-1148: the hint is public")
+        public void remind(String passwordHint) throws NoSuchAlgorithmException {
+            hashes.add(digest(passwordHint));
+        }
+
         private static byte[] digest(String text) throws NoSuchAlgorithmException {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         }
@@ -162,6 +175,8 @@ class OneMessageTest {
 
     @Test
     void aPasswordBelongsInNoArgument() {
-        assertEquals(List.of("warning MUSTER-1148 Accounts.enrol"), heads("strict-2", Accounts.class));
+        assertEquals(List.of("error MUSTER-1148 Accounts.enrol"), heads("error", Accounts.class));
+        assertEquals(List.of("warning MUSTER-1148 Accounts.enrol"), heads("warn", Accounts.class));
+        assertTrue(messages("error", Accounts.class).getFirst().contains("(\"MUSTER-1148: why\")"));
     }
 }

@@ -21,6 +21,7 @@ public final class DeploymentErrors {
 
     // Methods
     public static final String UNROUTED_CALL = "MUSTER-1019";
+    public static final String ROLES_IGNORED = "MUSTER-1021";
     public static final String UNREACHABLE_WRITE = "MUSTER-1101";
     public static final String FINAL_METHOD = "MUSTER-1102";
     public static final String UNMARKED_OVERRIDE = "MUSTER-1103";
@@ -50,6 +51,7 @@ public final class DeploymentErrors {
     public static final String GUARD_SKIPPED = "MUSTER-1141";
     public static final String EVENT_SUBCLASS = "MUSTER-1146";
     public static final String CHANGE_OUTSIDE_WRITE = "MUSTER-1147";
+    public static final String PASSWORD_IN_LOG = "MUSTER-1148";
     public static final String ROLLBACK_IGNORED = "MUSTER-1153";
     public static final String APPLY_BATCH_SIGNATURE = "MUSTER-1602";
     public static final String APPLY_BATCH_WRITES = "MUSTER-1603";

@@ -5,7 +5,6 @@ public final class DeploymentWarnings {
     public static final String ASYNCHRONOUS_WRITE = "MUSTER-1014";
     public static final String UNORDERED_INTERCEPTOR = "MUSTER-1017";
     public static final String ANNOTATION_OVERRIDDEN = "MUSTER-1020";
-    public static final String ROLES_IGNORED = "MUSTER-1021";
     public static final String NONDETERMINISM = "MUSTER-1122";
     public static final String WRITE_NOT_REPLICATED = "MUSTER-1127";
     public static final String LOCAL_DEPENDENCY = "MUSTER-1128";
@@ -17,7 +16,6 @@ public final class DeploymentWarnings {
     public static final String RETRIED_WRITE = "MUSTER-1143";
     public static final String CACHED_READ = "MUSTER-1144";
     public static final String LIVENESS_NEEDS_QUORUM = "MUSTER-1145";
-    public static final String PASSWORD_IN_LOG = "MUSTER-1148";
     public static final String MIXED_ZONES = "MUSTER-1150";
     public static final String EAGER_WRITE = "MUSTER-1151";
     public static final String TRANSIENT_NOT_COPIED = "MUSTER-1152";

@@ -8,6 +8,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Masks sensitive values in the failures of the application's code, before Muster logs, stores or shows them. A text
@@ -20,7 +22,10 @@ public final class Secrets {
     /** What remains of a text that cannot be masked. */
     public static final String LEFT_OUT = "(text left out, because it may quote a sensitive value)";
 
-    /** The length below which a secret is not masked, because shorter strings match too often by chance. */
+    /**
+     * The length below which a secret cannot be masked. It matches so often by chance that the masks would reveal it,
+     * so a text that contains it is left out.
+     */
     private static final int LENGTH_MIN = 4;
 
     /**
@@ -29,6 +34,7 @@ public final class Secrets {
     private static final int PREFIX_MIN = 16;
 
     private static final String CUT = "...";
+    private static final Pattern FRAME = Pattern.compile("\t+(at|\\.{3}) ");
 
     /** The most causes and suppressed exceptions that a masked failure keeps. */
     private static final int RELATED_MAX = 100;
@@ -49,7 +55,15 @@ public final class Secrets {
         }
         StringWriter printed = new StringWriter();
         try {
-            failure.printStackTrace(new PrintWriter(printed));
+            failure.printStackTrace(new PrintWriter(printed) {
+                @Override
+                public void println(@Nullable Object line) {
+                    // The line number of a frame may equal a short secret.
+                    if (!FRAME.matcher(String.valueOf(line)).lookingAt()) {
+                        super.println(line);
+                    }
+                }
+            });
             String text = printed.append(failure.getMessage()).toString();
             return !masked(text, secrets).equals(text);
         } catch (Throwable unprintable) {
@@ -60,9 +74,12 @@ public final class Secrets {
     private static Throwable copy(Throwable failure, List<String> secrets, Set<Throwable> seen) {
         seen.add(failure);
         Predicate<Throwable> isNew = other -> seen.size() <= RELATED_MAX && !seen.contains(other);
+        String name = failure instanceof MaskedFailure earlier
+                ? earlier.name
+                : failure.getClass().getName();
         try {
-            String name = secrets.contains(UNKNOWN) ? failure.getClass().getName() + ": " : "";
-            Throwable copy = new MaskedFailure(name + masked(failure.toString(), secrets));
+            String text = masked(failure.toString(), secrets);
+            Throwable copy = new MaskedFailure(name, text.equals(LEFT_OUT) ? name + ": " + text : text);
             copy.setStackTrace(failure.getStackTrace());
             Throwable cause = failure.getCause();
             if (cause != null && isNew.test(cause)) {
@@ -75,11 +92,11 @@ public final class Secrets {
             }
             return copy;
         } catch (Throwable unprintable) {
-            return new MaskedFailure(failure.getClass().getName());
+            return new MaskedFailure(name, name);
         }
     }
 
-    /** Returns a text with {@code ***} in place of each quotation of a secret. */
+    /** Returns a text with {@code ***} in place of each quotation of a secret, or else {@link #LEFT_OUT}. */
     public static String masked(String text, List<String> secrets) {
         if (secrets.isEmpty() || text.isEmpty()) {
             return text;
@@ -94,6 +111,9 @@ public final class Secrets {
             mark(line, oneLine(secret), hidden);
             secret.lines().forEach(part -> mark(line, oneLine(part.strip()), hidden));
         }
+        if (secrets.stream().anyMatch(secret -> showsShort(line, oneLine(secret.strip()), hidden))) {
+            return LEFT_OUT;
+        }
         StringBuilder masked = new StringBuilder();
         int copied = 0;
         for (int from = hidden.nextSetBit(0); from >= 0; from = hidden.nextSetBit(copied)) {
@@ -101,6 +121,19 @@ public final class Secrets {
             copied = hidden.nextClearBit(from);
         }
         return masked.append(text, copied, text.length()).toString();
+    }
+
+    /** Returns whether a secret is too short to be masked, and occurs outside the hidden parts of a text. */
+    private static boolean showsShort(String text, String secret, BitSet hidden) {
+        if (secret.isEmpty() || secret.length() >= LENGTH_MIN) {
+            return false;
+        }
+        for (int at = text.indexOf(secret); at >= 0; at = text.indexOf(secret, at + 1)) {
+            if (hidden.nextClearBit(at) < at + secret.length()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Replaces line breaks and other control characters one for one, so that each character keeps its index. */
@@ -151,8 +184,11 @@ public final class Secrets {
     private static final class MaskedFailure extends Exception {
         private static final long serialVersionUID = 1L;
 
-        MaskedFailure(String text) {
+        private final String name;
+
+        MaskedFailure(String name, String text) {
             super(text);
+            this.name = name;
         }
 
         @Override

@@ -159,7 +159,7 @@ public final class SensitiveValues {
     }
 
     private void add(@Nullable Object value, boolean sensitive) {
-        if (value == null || value instanceof Boolean || (!sensitive && isScalar(value))) {
+        if (value == null || (!sensitive && isScalar(value))) {
             return;
         }
         hasSensitive |= sensitive;
@@ -222,6 +222,8 @@ public final class SensitiveValues {
     /** Adds the forms in which a message may quote a sensitive value that is no container. */
     private void addTexts(Object value, boolean whole) {
         switch (value) {
+            // A mask for one of the two words would tell which it is.
+            case Boolean flag -> found.addAll(List.of("true", "false"));
             case char[] characters -> found.add(new String(characters));
             case byte[] bytes -> {
                 found.add(JsonScalars.show(bytes).toString());

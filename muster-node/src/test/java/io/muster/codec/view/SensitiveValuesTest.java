@@ -38,6 +38,14 @@ class SensitiveValuesTest {
     }
 
     @Test
+    void aSensitiveFlagHidesBothWords() {
+        Login login = new Login("anna", true);
+        assertEquals(
+                "Login[user=anna, password=***] is ***",
+                Secrets.masked(login + " is false", SensitiveValues.in(login)));
+    }
+
+    @Test
     void findsAValueInAnAtomicReference() {
         assertEquals(List.of("hunter2"), SensitiveValues.in(new AtomicReference<>(new Login("anna", "hunter2"))));
     }

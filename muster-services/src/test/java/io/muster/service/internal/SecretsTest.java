@@ -1,6 +1,8 @@
 package io.muster.service.internal;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.muster.codec.view.Secrets;
 import java.util.List;
@@ -34,6 +36,26 @@ class SecretsTest {
     @Test
     void otherTextStays() {
         String text = "pass the\n\tpassport... 12";
-        assertEquals(text, Secrets.masked(text, List.of("password", "12", "ab\n12")));
+        assertEquals(text, Secrets.masked(text, List.of("password", "13", "", " ", "ab\n12")));
+    }
+
+    @Test
+    void aTextWithAShortSecretIsLeftOut() {
+        for (String secret : List.of("7", "73", "737", " 737\n")) {
+            assertEquals(Secrets.LEFT_OUT, Secrets.masked("wrong code737", List.of(secret)));
+        }
+        assertEquals("card ***", Secrets.masked("card 4111737111", List.of("737", "4111737111")));
+    }
+
+    @Test
+    void aFailureWithAShortSecretKeepsItsClassAndItsFrames() {
+        Throwable failure = new IllegalStateException("declined", new ArithmeticException("wrong code 737"));
+        failure.setStackTrace(new StackTraceElement[] {new StackTraceElement("Bank", "pay", "Bank.java", 512)});
+        assertSame(failure, Secrets.masked(failure, List.of("512")));
+
+        Throwable masked = Secrets.masked(Secrets.masked(failure, List.of("737")), List.of("xt"));
+        assertEquals("java.lang.IllegalStateException: declined", masked.toString());
+        assertEquals("java.lang.ArithmeticException: " + Secrets.LEFT_OUT, String.valueOf(masked.getCause()));
+        assertArrayEquals(failure.getStackTrace(), masked.getStackTrace());
     }
 }

@@ -220,21 +220,21 @@ record FindingReporter(
         });
     }
 
-    /** Advises against hashing a password in a write, whose arguments every node keeps in its log. */
+    /** Reports a write that hashes a password, because every node keeps its arguments in the log. */
     private void reportPassword() {
         boolean named = Stream.concat(
                         Stream.of(method.getParameters()).map(Parameter::getName),
                         flow.trace().loads.stream()
                                 .filter(load -> load.holder().has(Heap.HeapObject.Given.class))
                                 .map(Trace.Load::slot))
-                .anyMatch(name -> name.matches("(?i).*(passw|pwd|passphrase).*"));
+                .anyMatch(name -> name.matches("(?i)(?!.*(hash|digest)\\w*$).*(passw|pwd|passphrase).*"));
         flow.trace().hashes.forEach((site, call) -> {
             if (method.getParameterCount() > 0
                     && !site.chain().reviewed()
                     && (named || CallTable.isForPasswords(call))) {
                 problems.report(
-                        Severity.ADVICE,
-                        DeploymentWarnings.PASSWORD_IN_LOG,
+                        limited(certain),
+                        DeploymentErrors.PASSWORD_IN_LOG,
                         table.where(method),
                         "hashes a password, but the arguments of a write enter the log of every node as they are. Hash"
                                 + " it in the caller, and pass only the hash" + Remedies.ACCEPT,

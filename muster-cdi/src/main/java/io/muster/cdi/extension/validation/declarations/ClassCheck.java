@@ -11,12 +11,12 @@ import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
+import io.muster.cdi.extension.validation.flow.ApplicationClasses;
 import io.muster.cdi.extension.validation.flow.CallChain;
 import io.muster.cdi.extension.validation.flow.FieldModel;
 import io.muster.cdi.extension.validation.flow.Interceptions;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codes.DeploymentErrors;
-import io.muster.codes.DeploymentWarnings;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Instance;
@@ -36,11 +36,13 @@ import jakarta.interceptor.AroundTimeout;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Validates a replicated class as a whole (problems 1001 to 1003, 1006 to 1012, 1015, 1021, 1123, service roles). */
@@ -88,9 +90,15 @@ final class ClassCheck {
         foreignAnnotations();
         callables();
         // Quarkus enforces roles on any bean.
-        if (!container.getClass().getName().startsWith("io.quarkus.") && !isResource()) {
-            ignoredRoles(type.getAnnotations(), where);
-            type.getMethods().forEach(method -> ignoredRoles(method.getAnnotations(), at(method)));
+        if (!container.getClass().getName().startsWith("io.quarkus.")) {
+            Set<String> resourceMethods = resourceMethods();
+            if (resourceMethods.isEmpty()) {
+                ignoredRoles(type.getAnnotations(), where);
+            }
+            type.getMethods().stream()
+                    .filter(method ->
+                            !resourceMethods.contains(method.getJavaMember().getName()))
+                    .forEach(method -> ignoredRoles(method.getAnnotations(), at(method)));
         }
         if (WriteAnnotations.hasReplicatedMethod(type)) {
             serviceAnnotations();
@@ -281,24 +289,26 @@ final class ClassCheck {
         }
     }
 
-    /** Returns whether Jakarta REST calls the bean, whose annotations may also be on an interface. */
-    private boolean isResource() {
+    /** Returns the names of the methods that Jakarta REST calls. Their annotations may also be on an interface. */
+    private Set<String> resourceMethods() {
         return type.getTypeClosure().stream()
                 .flatMap(each -> Stream.of(raw(each).getMethods()))
-                .flatMap(method -> Stream.of(method.getAnnotations()))
-                .anyMatch(each -> each.annotationType().getName().startsWith("jakarta.ws.rs."));
+                .filter(method -> ApplicationClasses.hasAnnotation(method, "jakarta\\.ws\\.rs\\..*"))
+                .map(Method::getName)
+                .collect(Collectors.toSet());
     }
 
     private void ignoredRoles(Set<Annotation> annotations, String at) {
         for (Annotation annotation : annotations) {
             if (Interceptions.isSecurity(annotation) && !container.isInterceptorBinding(annotation.annotationType())) {
                 problems.report(
-                        Severity.ADVICE,
-                        DeploymentWarnings.ROLES_IGNORED,
+                        Severity.HAZARD,
+                        DeploymentErrors.ROLES_IGNORED,
                         at,
                         "is @" + annotation.annotationType().getSimpleName()
-                                + ", which most runtimes ignore outside a REST resource, so any caller passes. Move it"
-                                + " to the REST method");
+                                + ", which most runtimes ignore outside a REST method, so any caller passes. Move it"
+                                + " to the REST method. If your runtime enforces it here, add"
+                                + " @DeterminismReviewed(\"why\")");
             }
         }
     }
