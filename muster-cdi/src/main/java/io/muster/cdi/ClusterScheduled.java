@@ -12,6 +12,8 @@ import java.lang.annotation.Target;
  * Runs a method of a bean on a schedule, on one node of the cluster. The method has no parameter or one
  * {@link io.muster.service.schedule.ScheduledRun}, and runs in a request context.
  *
+ * <p>If the method is itself a write, each occurrence has an idempotency key, so a repeated run applies nothing.
+ *
  * <p>A direct call of the method can overlap a scheduled run. Use
  * {@link io.muster.service.schedule.ClusterSchedules#trigger} instead.
  *

@@ -203,7 +203,7 @@ class OneRoundTest {
         }
 
         @Replicated
-        public void warningShip(@Observes Packed packed) {}
+        public void errorShip(@Observes Packed packed) {}
     }
 
     @Test

@@ -1,10 +1,12 @@
 package io.muster.cdi.service;
 
 import io.muster.MusterConfig;
+import io.muster.cdi.CallOptions;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.ClusterSingleton;
 import io.muster.cdi.extension.model.InjectionSite;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
 import io.muster.service.Services;
@@ -19,6 +21,7 @@ import io.muster.service.schedule.SingletonTask;
 import jakarta.enterprise.inject.spi.Bean;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -26,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -193,16 +197,21 @@ final class TaskBinding implements ServiceBinding {
         });
         schedules.forEach((name, scheduled) -> {
             Bean<?> bean = beans.worker(scheduled.bean());
-            Method method = scheduled.method();
-            method.setAccessible(true);
-            services.schedules()
-                    .register(
-                            name,
-                            scheduled.schedule(),
-                            run -> beans.run(
-                                    bean,
-                                    method,
-                                    method.getParameterCount() == 0 ? new Object[0] : new Object[] {run}));
+            scheduled.method().setAccessible(true);
+            services.schedules().register(name, scheduled.schedule(), run -> run(beans, bean, scheduled.method(), run));
         });
+    }
+
+    /** Calls a scheduled method. A write gets an idempotency key that all attempts of the run share. */
+    private static void run(BeanAccess beans, Bean<?> bean, Method method, ScheduledRun run) throws Exception {
+        Object[] arguments = method.getParameterCount() == 0 ? new Object[0] : new Object[] {run};
+        if (!WriteAnnotations.isWrite(method)) {
+            beans.run(bean, method, arguments);
+            return;
+        }
+        String key = (run.triggered() ? "muster-trigger:" : "muster-schedule:")
+                + UUID.nameUUIDFromBytes(run.name().getBytes(StandardCharsets.UTF_8)) + ":" + run.scheduledTime();
+        // In an inner block, each write gets a key of its own, so that an interceptor of the method may write too.
+        CallOptions.key(key).run(() -> CallOptions.optionalKey(null).run(() -> beans.run(bean, method, arguments)));
     }
 }

@@ -75,7 +75,7 @@ class ProblemCatalogueTest {
                         "MUSTER-1007 Observer.on(String): is called by the container and is a private method",
                         ClassMistakes.Observer.class),
                 c("MUSTER-1007 Producer.text(): uses @Produces", ClassMistakes.Producer.class),
-                c("MUSTER-1601 Echo.count(Sold): is a write that observes what Echo.sell", ClassMistakes.Echo.class),
+                c("MUSTER-1154 Echo.count(Sold): is a write at an event of Echo.sell", ClassMistakes.Echo.class),
                 c("MUSTER-1008 Special: is @Specializes", ClassMistakes.Special.class),
                 c("MUSTER-1009 PublicField.open:", ClassMistakes.PublicField.class),
                 c("MUSTER-1010 Resource.page: holds a value of one request", ClassMistakes.Resource.class),

@@ -103,6 +103,8 @@ final class CallerCheck {
                     .filter(each -> each.getParameterCount() > 0)
                     .ifPresent(each -> checkConstructor(type, each, scope.local()));
         });
+        new ObserverCheck(effects, container, fields, certain, problems)
+                .run(deployment.byClass().keySet());
         for (BeanEffects.Effect effect : effects.all()) {
             new CallerRoleCheck(effect.flow().application().bean(), effect.method(), effect.where(), problems)
                     .inBean(effect);

@@ -14,7 +14,6 @@ import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.declarations.HookReader;
 import io.muster.cdi.extension.validation.declarations.MethodReader;
 import io.muster.cdi.extension.validation.declarations.MethodTable;
-import io.muster.cdi.extension.validation.declarations.RoleCheck;
 import io.muster.cdi.extension.validation.flow.BeanEffects;
 import io.muster.cdi.extension.validation.flow.CallChain;
 import io.muster.cdi.extension.validation.flow.CodeWalk;
@@ -141,7 +140,6 @@ public final class LocalValueCheck {
                 .flatMap(analysis -> analysis.flow().trace().changedState.stream())
                 .collect(Collectors.toSet());
         checks.forEach(check -> new FirstValueCheck(check.bean, check.local).checkSettings(changed, problems));
-        RoleCheck.checkPublishedEvents(effects.all(), problems);
         if (!checks.isEmpty()) {
             new CallerCheck(effects, data, checks.getFirst().certain, problems).run(deployment, container, code);
             System.getLogger("io.muster.cdi")

@@ -3,16 +3,13 @@ package io.muster.cdi.extension.validation.declarations;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Roles;
-import io.muster.cdi.extension.validation.flow.BeanEffects;
 import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.codes.DeploymentErrors;
-import io.muster.codes.DeploymentWarnings;
 import java.lang.reflect.Method;
-import java.util.List;
 import java.util.stream.Stream;
 
-/** Reports what a replicated bean cannot do as a REST resource or as an observer (problems 1007, 1010 and 1601). */
-public record RoleCheck(Class<?> bean, MethodTable table, InstanceUse instance, Problems problems) {
+/** Reports what a replicated bean cannot do as a REST resource or as an observer (problems 1007 and 1010). */
+record RoleCheck(Class<?> bean, MethodTable table, InstanceUse instance, Problems problems) {
     void run() {
         ClassMembers.fields(bean)
                 .filter(Roles::isRequestValue)
@@ -38,33 +35,6 @@ public record RoleCheck(Class<?> bean, MethodTable table, InstanceUse instance, 
                                 + " log. Keep only the event, and inject beans into fields");
             }
         }
-    }
-
-    /** Warns of a write that observes what another publishes. Every node fires such an event. */
-    public static void checkPublishedEvents(List<BeanEffects.Effect> methods, Problems problems) {
-        for (BeanEffects.Effect observer : methods) {
-            Roles.event(observer.method())
-                    .ifPresent(event -> methods.forEach(write -> {
-                        if (observer.write() && mayPublish(write, event.getType())) {
-                            problems.warning(
-                                    DeploymentWarnings.EVENT_IN_WRITE,
-                                    observer.where(),
-                                    "is a write that observes what " + write.where()
-                                            + " publishes, so it runs once for each"
-                                            + " node. Remove @Observes, and call it from that write");
-                        }
-                    }));
-        }
-    }
-
-    /** Returns whether a write may publish an event of a class. An event of an unknown class may have any. */
-    private static boolean mayPublish(BeanEffects.Effect write, Class<?> event) {
-        return write.flow().trace().published.stream().anyMatch(value -> {
-            List<Class<?>> types =
-                    value.classes(write.method().getDeclaringClass()).toList();
-            return types.stream().anyMatch(event::isAssignableFrom)
-                    || types.stream().allMatch(type -> type.isAssignableFrom(event));
-        });
     }
 
     private void usesRequest(Method write, Class<?> context) {

@@ -1,8 +1,10 @@
 package io.muster.cdi.extension.validation.flow;
 
 import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
 import io.muster.bytecode.MethodBody.Instruction;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import java.util.List;
 import java.util.Objects;
@@ -220,6 +222,19 @@ public final class CallTable {
     static final Pattern STARTS_WORK = Pattern.compile("io/muster/service/(job/(Jobs|JobType)\\.(enqueue|reschedule)"
             + "|workflow/Workflows\\.start|topic/DurableTopic\\.publish(All)?)");
 
+    /** The calls of services that change their data or start work. */
+    private static final Pattern CHANGES_SERVICE = Pattern.compile("io/muster/service/\\w+/("
+            + "(Replicated(?!Collections)\\w+|ClusterLatch)\\.((put|add|remove|replace|compute|poll|update)\\w*"
+            + "|set|merge|clear|retainAll|sort|swap|truncate|take|increment|compareAndSet|countDown|trySetCount)"
+            + "|(Jobs|JobType|(Stored|Cluster)Schedules|Workflow(s|Handle|Execution)|\\w*Outbox(Writer)?"
+            + "|Entities|EntityRef|\\w+Topic|TopicProducer)\\.((enqueue|start|signal|tell|applyTo|retry)\\w*"
+            + "|publish(All)?|send|trySend|execute|request|put|reschedule|backfill|trigger|restart|cancel|terminate"
+            + "|pause|resume|delete))");
+
+    /** The annotation of an entity's method whose calls are stored. */
+    private static final Pattern PERSISTED =
+            Pattern.compile("@io\\.muster\\.service\\.entity\\.Rpc\\(.*\\bpersisted=true.*");
+
     /** The calls of services that only name work, and so need no other node. */
     static final Pattern NAMES_WORK = Pattern.compile(
             "io/muster/service/(job/(Jobs\\.of|JobType\\.name)|topic/(Topics\\.durable|DurableTopic\\.name)"
@@ -279,6 +294,16 @@ public final class CallTable {
     static boolean hashes(ClassFile.Use call) {
         return call.owner().equals("java/security/MessageDigest")
                 || (!call.owner().startsWith("java/") && isForPasswords(call));
+    }
+
+    /** Returns whether a call in the code of {@code user} changes the data of a service, or starts work. */
+    public static boolean changesService(ClassFile.Use call, Class<?> user) {
+        return CHANGES_SERVICE.matcher(call.owner() + "." + call.name()).matches()
+                || Classes.load(call.owner(), user).filter(Class::isInterface).stream()
+                        .flatMap(type -> ClassMembers.declared(type::getMethods).stream())
+                        .filter(method -> Classes.signature(method).equals(call.method()))
+                        .flatMap(method -> Stream.of(method.getAnnotations()))
+                        .anyMatch(each -> PERSISTED.matcher(each.toString()).matches());
     }
 
     public static boolean isForPasswords(ClassFile.Use call) {

@@ -7,6 +7,7 @@ import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.JdkModel.Call;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import io.muster.cdi.extension.validation.flow.Trace.Comparison.Goal;
+import jakarta.enterprise.event.Event;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
@@ -103,6 +104,8 @@ record ForeignCalls(DataFlow flow, Heap heap, JdkModel jdk) {
         }
         if (call.type() == ApplyContext.class && call.name().equals("publish")) {
             flow.trace().published.add(call.arguments().getFirst());
+        } else if (call.type() == Event.class && call.name().startsWith("fire")) {
+            flow.trace().fired.add(call.arguments().getFirst());
         }
         if (call.onContainer() && call.is(JdkModel.STORES)) {
             flow.trace().elements.add(new Trace.Change(site, call.receiver(), Heap.ELEMENTS, computed, call.name()));

@@ -133,6 +133,9 @@ public final class Trace {
     /** The events that the code passes to {@code ApplyContext.publish}. */
     public final Set<Value> published = new LinkedHashSet<>();
 
+    /** The events that the code passes to {@code Event.fire} or {@code fireAsync}. */
+    public final Set<Value> fired = new LinkedHashSet<>();
+
     /** The calls that take a local date or time in the default zone. */
     public final Set<Site> defaultZoneTimes = new LinkedHashSet<>();
 

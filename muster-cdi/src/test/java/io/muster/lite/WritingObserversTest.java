@@ -1,0 +1,228 @@
+package io.muster.lite;
+
+import static io.muster.lite.StrictnessTest.heads;
+import static io.muster.lite.StrictnessTest.messages;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.ApplyContext;
+import io.muster.cdi.DeterminismReviewed;
+import io.muster.cdi.EventsMissed;
+import io.muster.cdi.Job;
+import io.muster.cdi.Replicated;
+import io.muster.service.collection.ReplicatedCounter;
+import io.muster.service.entity.Rpc;
+import io.muster.service.job.Jobs;
+import io.muster.testing.Sim;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.ObservesAsync;
+import jakarta.inject.Inject;
+import jakarta.inject.Named;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ForkJoinPool;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Every node observes the event of a write, so such an observer may neither write nor start work. */
+@Tag("slow")
+class WritingObserversTest {
+    public interface Payment {}
+
+    public record Paid(long cents) implements Payment {}
+
+    public record Relayed(long cents) {}
+
+    public record Local(long cents) {}
+
+    public interface Account {
+        @Rpc(persisted = true)
+        void deposit(long cents);
+
+        @Rpc
+        long balance();
+    }
+
+    @ApplicationScoped
+    public static class Till {
+        @Inject
+        ApplyContext context;
+
+        @Replicated
+        public void pay(long cents) {
+            context.publish(new Paid(cents));
+        }
+    }
+
+    @ApplicationScoped
+    public static class Points {
+        private long total;
+
+        @Replicated
+        public void credit(long points) {
+            total += points;
+        }
+
+        public long total() {
+            return total;
+        }
+    }
+
+    @ApplicationScoped
+    public static class Loyalty {
+        @Inject
+        Points points;
+
+        @Job(name = "credit")
+        public void credit(Long cents) {
+            points.credit(cents);
+        }
+    }
+
+    /** Names no replicated bean. */
+    @ApplicationScoped
+    public static class Starts {
+        @Inject
+        Jobs jobs;
+
+        @Inject
+        @Named("payments")
+        ReplicatedCounter payments;
+
+        Function<String, Account> accounts = name -> {
+            throw new IllegalStateException(name);
+        };
+
+        void collection(@Observes Paid paid) {
+            payments.increment();
+        }
+
+        void entity(@Observes Paid paid) {
+            accounts.apply("ann").deposit(paid.cents());
+        }
+
+        void job(@Observes Paid paid) {
+            jobs.enqueue(Mailer::send, "receipt");
+        }
+
+        void reads(@Observes Paid paid) {
+            assertTrue(payments.get() <= accounts.apply("ann").balance());
+        }
+    }
+
+    @ApplicationScoped
+    public static class Mailer {
+        @Job(name = "mail")
+        public void send(String text) {}
+    }
+
+    @ApplicationScoped
+    public static class Writes {
+        @Inject
+        Points points;
+
+        @Inject
+        Event<Relayed> relay;
+
+        void direct(@Observes Paid paid) {
+            points.credit(paid.cents());
+        }
+
+        void later(@ObservesAsync Payment payment, Loyalty loyalty) {
+            ForkJoinPool.commonPool().execute(() -> loyalty.credit(1L));
+        }
+
+        void relays(@Observes Paid paid) {
+            relay.fire(new Relayed(paid.cents()));
+        }
+
+        void relayed(@Observes Relayed event) {
+            points.credit(event.cents());
+        }
+    }
+
+    private static final Class<?>[] REFUSED = {
+        Till.class, Points.class, Loyalty.class, Mailer.class, Starts.class, Writes.class
+    };
+
+    private static List<String> refused(String severity) {
+        return Stream.of(
+                        "Starts.collection",
+                        "Starts.entity",
+                        "Starts.job",
+                        "Writes.direct",
+                        "Writes.later",
+                        "Writes.relayed")
+                .map(method -> severity + " MUSTER-1154 " + method)
+                .toList();
+    }
+
+    @Test
+    void anObserverThatWritesOrStartsWorkIsRefused() {
+        assertEquals(refused("error"), heads("error", REFUSED));
+        assertEquals(refused("warning"), heads("warn", REFUSED));
+        for (String message : messages("error", REFUSED)) {
+            assertTrue(message.contains("Till.pay") && message.contains("Move that to a @Job method"), message);
+            assertTrue(message.contains("@DeterminismReviewed(\"MUSTER-1154: why\")"), message);
+        }
+    }
+
+    @ApplicationScoped
+    public static class Allowed {
+        @Inject
+        Points points;
+
+        void reads(@Observes Paid paid) {
+            assertTrue(points.total() >= 0);
+        }
+
+        void local(@Observes Local event) {
+            points.credit(event.cents());
+        }
+
+        void qualified(@Observes @Named("refund") Paid paid) {
+            points.credit(paid.cents());
+        }
+
+        void missed(@Observes EventsMissed event) {
+            points.credit(0);
+        }
+
+        @DeterminismReviewed("MUSTER-1154: a repetition changes nothing")
+        void acknowledged(@Observes Paid paid) {
+            points.credit(0);
+        }
+    }
+
+    @Test
+    void otherObserversAreAllowed() {
+        assertEquals(List.of(), messages("strict-2", Till.class, Points.class, Allowed.class));
+    }
+
+    /** Follows the remedy for {@code Writes.direct}. */
+    @ApplicationScoped
+    public static class EnqueuingTill {
+        @Inject
+        Jobs jobs;
+
+        @Replicated
+        public void pay(long cents) {
+            jobs.enqueue(Loyalty::credit, cents);
+        }
+    }
+
+    @Test
+    void aJobOfTheWriteCreditsOnce() {
+        Class<?>[] beans = {EnqueuingTill.class, Points.class, Loyalty.class};
+        assertEquals(List.of(), messages("strict-2", beans));
+        try (Sim sim = Sim.open(1, 3, beans)) {
+            sim.bean("n1", EnqueuingTill.class).pay(100);
+            sim.advance(Duration.ofSeconds(20));
+            assertEquals(100, sim.bean("n2", Points.class).total());
+        }
+    }
+}
