@@ -5,12 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a command was applied and threw an exception that cannot be rebuilt with its own type at the caller. The
- * outcome is definite: the failure is the command's result and is the same on every replica. A retry with the same
- * command id returns it again; a new call needs a new id.
+ * outcome is {@link Outcome#APPLIED}: the failure is the command's result and is the same on every replica. A retry
+ * with the same command id returns it again.
  *
  * <p>The cause, if there is one, has the stack trace of the application.
  *
- * <p>It also reports such an exception of a read on another node, and a result that cannot be passed to the caller.
+ * <p>It also reports a result that cannot be passed to the caller, and either failure of a read. The outcome of a read
+ * is {@link Outcome#DEFINITE}.
  */
 public class ApplicationFailedException extends MusterException {
     private static final long serialVersionUID = 1L;
@@ -27,15 +28,16 @@ public class ApplicationFailedException extends MusterException {
      * @param message the message of that exception, or null if it had none
      */
     public ApplicationFailedException(String className, @Nullable String message) {
-        this("the command was applied and", className, message);
+        this(Outcome.APPLIED, className, message);
     }
 
-    private ApplicationFailedException(String call, String className, @Nullable String message) {
+    private ApplicationFailedException(Outcome outcome, String className, @Nullable String message) {
         super(
                 CODE,
-                Outcome.DEFINITE,
+                outcome,
                 false,
-                call + " failed with " + className + (message == null ? "" : ": " + message),
+                (outcome == Outcome.APPLIED ? "the command was applied and" : "the read") + " failed with " + className
+                        + (message == null ? "" : ": " + message),
                 null);
         this.className = className;
     }
@@ -48,7 +50,7 @@ public class ApplicationFailedException extends MusterException {
      * @return an exception whose message does not say that a command was applied
      */
     public static ApplicationFailedException ofRead(String className, @Nullable String message) {
-        return new ApplicationFailedException("the read", className, message);
+        return new ApplicationFailedException(Outcome.DEFINITE, className, message);
     }
 
     /** {@return the binary class name of the exception that the application threw} */

@@ -8,7 +8,7 @@ public class ServiceException extends MusterException {
 
     private final Reason reason;
 
-    /** The reasons why a service call fails. Only after {@link #UNKNOWN} may the call have taken effect. */
+    /** The reasons why a service call fails. {@link #outcome()} tells whether it has taken effect. */
     public enum Reason {
         /** An argument is not valid. */
         INVALID,

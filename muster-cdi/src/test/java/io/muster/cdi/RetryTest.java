@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.ApplicationFailedException;
 import io.muster.CallInterruptedException;
 import io.muster.CommandTimeoutException;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.Outcome;
+import io.muster.OverloadedException;
+import io.muster.ReadTimeoutException;
 import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.Priority;
 import jakarta.interceptor.AroundInvoke;
@@ -166,6 +169,19 @@ class RetryTest {
         }
 
         @Write
+        @Retries
+        public int addAndFail(int n) {
+            total += n;
+            throw new OverloadedException("a call within the write", Duration.ZERO, null);
+        }
+
+        @Write
+        public int addAndFailAsDeclared(int n) throws ReadTimeoutException {
+            total += n;
+            throw new ReadTimeoutException("a call within the write");
+        }
+
+        @Write
         @Timeout
         public int addInTime(int n) {
             if (n == 0) {
@@ -282,6 +298,25 @@ class RetryTest {
         assertEquals(before + 11, answer);
         assertEquals(Outcome.UNKNOWN, CAUGHT.get(0).outcome());
         assertEquals(before + 11, slow.total());
+    }
+
+    @Test
+    void anInterceptorDoesNotRepeatAWriteWhoseExceptionCannotBeRebuilt() {
+        MusterException failure = assertThrows(ApplicationFailedException.class, () -> slow.addAndFail(13));
+
+        assertEquals(
+                List.of(Outcome.APPLIED, Outcome.APPLIED),
+                List.of(CAUGHT.getFirst().outcome(), failure.outcome()));
+        assertEquals(before + 13, slow.total());
+    }
+
+    @Test
+    void aDeclaredFailureOfAnInnerCallIsNotTheOutcomeOfTheWrite() {
+        assertEquals(
+                Outcome.APPLIED,
+                assertThrows(MusterException.class, () -> slow.addAndFailAsDeclared(17))
+                        .outcome());
+        assertEquals(before + 17, slow.total());
     }
 
     /** The second try is refused for certain; of the first one nobody knows, and it is applied. */

@@ -96,7 +96,7 @@ final class WriteSender {
                 // After an attempt that may have taken effect, no refusal proves that nothing has changed.
                 inDoubt += inDoubt > 0 || e.outcome() == Outcome.UNKNOWN ? 1 : 0;
                 boolean late = System.nanoTime() - deadline > 0;
-                if (inDoubt == 0 && (late || e.status() != 429)) {
+                if (e.outcome() == Outcome.APPLIED || (inDoubt == 0 && (late || e.status() != 429))) {
                     throw e;
                 } else if (late || inDoubt == ATTEMPTS_MAX) {
                     throw new ManagementException(

@@ -1,5 +1,7 @@
 package io.muster.codec;
 
+import io.muster.MusterException;
+import io.muster.Outcome;
 import io.muster.bytecode.Classes;
 import io.muster.codec.msgpack.MalformedValueException;
 import java.util.List;
@@ -38,17 +40,21 @@ public record CallerFailures(FailureCodec codec, Class<?> owner, boolean applied
 
     /** Returns the exception for an encoded one, with its details if they are known or the bytes contain them. */
     public Throwable open(byte[] encoded, @Nullable FailureDetails details) {
+        Throwable known;
+        try {
+            known = codec.decode(encoded) instanceof Failure.Rebuilt(Throwable exception) ? exception : null;
+        } catch (MalformedValueException e) {
+            // Another release has given a field another type. The class and the message are still known.
+            known = null;
+        }
         return open(
-                FailureCodec.summary(encoded),
-                codec.decode(encoded) instanceof Failure.Rebuilt(Throwable exception) ? exception : null,
-                null,
-                details == null ? FailureCodec.details(encoded) : details);
+                FailureCodec.summary(encoded), known, null, details == null ? FailureCodec.details(encoded) : details);
     }
 
     /**
      * Returns the exception for the caller.
      *
-     * @param known an instance that is never wrapped, or null
+     * @param known an instance of a declared class, or null
      * @param copy this replica's copy of the exception, or null
      */
     public Throwable open(
@@ -56,6 +62,12 @@ public record CallerFailures(FailureCodec codec, Class<?> owner, boolean applied
             @Nullable Throwable known,
             @Nullable Throwable copy,
             @Nullable FailureDetails details) {
+        if (applied && known instanceof MusterException inner && inner.outcome() == Outcome.DEFINITE) {
+            // That outcome belongs to a call within the method, whose other changes stay.
+            return new UnknownFailure(summary.className(), summary.message())
+                    .exception(true)
+                    .initCause(known);
+        }
         if (details == null && known != null) {
             known.setStackTrace(callersFrames().toArray(StackTraceElement[]::new));
             return known;

@@ -1,6 +1,5 @@
 package io.muster.status;
 
-import io.muster.ApplicationFailedException;
 import io.muster.CommandRejectedException;
 import io.muster.GroupException;
 import io.muster.IdempotencyConflictException;
@@ -49,9 +48,6 @@ public final class HttpStatus {
         }
         if (failure instanceof SessionTokenException) {
             return BAD_REQUEST;
-        }
-        if (failure instanceof ApplicationFailedException) {
-            return SERVER_ERROR;
         }
         return failure.retryable() ? UNAVAILABLE : SERVER_ERROR;
     }

@@ -1,6 +1,5 @@
 package io.muster.cdi.rest;
 
-import io.muster.ApplicationFailedException;
 import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
 import io.muster.CommandRejectedException;
@@ -30,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * @param body {@code {"code","outcome","message","commandId"}}
  */
 record ErrorAnswer(int status, Map<String, String> headers, String body) {
-    /** The outcome of a command that was applied and threw. A client that reads DEFINITE may send the command again. */
-    private static final String APPLIED = "APPLIED";
-
     private static final int SERVER_ERROR = 500;
     private static final int UNAVAILABLE = 503;
 
@@ -56,11 +52,7 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
         }
         Map<String, @Nullable Object> body = new LinkedHashMap<>();
         body.put("code", failure.code());
-        body.put(
-                "outcome",
-                failure instanceof ApplicationFailedException
-                        ? APPLIED
-                        : failure.outcome().name());
+        body.put("outcome", failure.outcome().name());
         body.put("message", message(failure));
         body.put("commandId", failure.commandId().map(CommandId::toString));
         return new ErrorAnswer(status, headers, Json.write(body));

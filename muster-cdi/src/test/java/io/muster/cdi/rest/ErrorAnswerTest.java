@@ -99,9 +99,7 @@ class ErrorAnswerTest {
     void everyFailureHasOneStatusAndABody(Case expected) {
         ErrorAnswer answer = ErrorAnswer.of(expected.failure());
         assertEquals(expected.status(), answer.status());
-        String outcome = expected.failure() instanceof ApplicationFailedException
-                ? "APPLIED"
-                : expected.failure().outcome().name();
+        String outcome = expected.failure().outcome().name();
         assertTrue(
                 answer.body()
                         .startsWith("{\"code\":\"" + expected.failure().code() + "\",\"outcome\":\"" + outcome

@@ -1,5 +1,6 @@
 package io.muster.service.entity;
 
+import io.muster.Outcome;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 
@@ -23,6 +24,12 @@ public class DeadLetterException extends ServiceException {
                         + ": remove the cause, then requeue or drop it. The node that ran it has logged the stack"
                         + " trace under " + ServiceCodes.ENTITY_THREW);
         this.messageId = messageId;
+    }
+
+    /** {@return {@link Outcome#APPLIED}, because the call is stored and has been delivered} */
+    @Override
+    public Outcome outcome() {
+        return Outcome.APPLIED;
     }
 
     /** {@return the id of the dead letter} */

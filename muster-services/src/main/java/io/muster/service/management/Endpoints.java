@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -255,15 +256,19 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
     private static ManagementException refusal(URI address, int status, String body, String method) {
         String message = ServiceCodes.NO_RESPONSE + " " + address + " answered with HTTP " + status
                 + ": check the address and the token";
-        boolean unknown = status >= 500 && method.equals("POST");
+        Outcome outcome = status >= 500 && method.equals("POST") ? Outcome.UNKNOWN : Outcome.DEFINITE;
         try {
-            if (Json.parse(body) instanceof Map<?, ?> error && error.get("outcome") instanceof String outcome) {
+            if (Json.parse(body) instanceof Map<?, ?> error && error.get("outcome") instanceof String name) {
                 message = String.valueOf(error.get("message"));
-                unknown = outcome.equals("UNKNOWN");
+                // An outcome that only a newer node knows does not prove that nothing has changed.
+                outcome = Stream.of(Outcome.values())
+                        .filter(known -> known.name().equals(name))
+                        .findFirst()
+                        .orElse(Outcome.UNKNOWN);
             }
         } catch (IllegalArgumentException e) {
             // A proxy or another service has answered.
         }
-        return new ManagementException(status, unknown ? Outcome.UNKNOWN : Outcome.DEFINITE, message);
+        return new ManagementException(status, outcome, message);
     }
 }

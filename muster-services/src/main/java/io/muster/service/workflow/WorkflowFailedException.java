@@ -1,5 +1,6 @@
 package io.muster.service.workflow;
 
+import io.muster.Outcome;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,12 @@ public final class WorkflowFailedException extends ServiceException {
             initCause(cause);
         }
         this.state = info.state();
+    }
+
+    /** {@return {@link Outcome#APPLIED}, because the execution has run} */
+    @Override
+    public Outcome outcome() {
+        return Outcome.APPLIED;
     }
 
     /** {@return how the execution ended} */

@@ -277,11 +277,16 @@ public final class CallRouter {
     /** Returns the value of a write's result, or throws its exception. */
     private @Nullable Object open(WriteMethod method, WriteInvocation attempt, Reply reply) throws Exception {
         if (method.timed() && !ResultCodec.isFailure(reply.outcome)) {
-            attempt.returnedUnderTimeout(reply.result);
+            attempt.keep(reply.result);
         } else {
             attempt.answered();
         }
-        return replies.open(method, reply.outcome, reply.result.index(), reply.thrown);
+        try {
+            return replies.open(method, reply.outcome, reply.result.index(), reply.thrown);
+        } catch (ApplicationFailedException applied) {
+            attempt.keep(reply.result);
+            throw applied;
+        }
     }
 
     private CompletableFuture<RecentFailures.OfEntry> thrown(

@@ -194,15 +194,18 @@ public final class WriteInvocation {
         return keyAlone;
     }
 
-    /** Records a result that an enclosing timeout may discard as late. A retry then gets this result. */
-    void returnedUnderTimeout(CommandResult result) {
+    /**
+     * Records a result that the caller may not get, because it cannot be rebuilt or an enclosing timeout discards it. A
+     * retry then gets this result, instead of applying the write again.
+     */
+    void keep(CommandResult result) {
         returned = result;
         ambiguous = true;
         open = false;
     }
 
     /**
-     * Returns the result that {@code returnedUnderTimeout} recorded, or null. This object keeps it, because replicas
+     * Returns the result that {@link #keep} recorded, or null. This object keeps it, because replicas
      * soon drop acknowledged results.
      */
     @Nullable

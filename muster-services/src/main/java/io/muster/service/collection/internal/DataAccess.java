@@ -1,10 +1,12 @@
 package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
+import io.muster.MusterException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
 import io.muster.read.StaleReadException;
+import io.muster.service.internal.AppliedCallException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
@@ -12,7 +14,9 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,13 +209,44 @@ record DataAccess(
 
     /** Replaces a value if its stored bytes equal {@code expected}. Null stands for an absent entry. */
     DataReply swap(Bytes key, @Nullable Bytes expected, @Nullable Bytes value) {
+        return swap(key, expected, value, DataCommand.KEEP_TTL);
+    }
+
+    /** Like {@link #swap(Bytes, Bytes, Bytes)}, with a time to live for the new value. */
+    DataReply swap(Bytes key, @Nullable Bytes expected, @Nullable Bytes value, long ttlMillis) {
         if (expected == null) {
-            return update(key, DataCommand.Condition.ABSENT, Bytes.EMPTY, value, 0);
+            return update(key, DataCommand.Condition.ABSENT, Bytes.EMPTY, value, Math.max(0, ttlMillis));
         }
         // Sends a large expected value as a hash, because two large values may not fit into one command.
         return expected.size() > HASH_ABOVE
-                ? update(key, DataCommand.Condition.SAME_HASH, expected.hash(), value, DataCommand.KEEP_TTL)
-                : update(key, DataCommand.Condition.EQUAL, expected, value, DataCommand.KEEP_TTL);
+                ? update(key, DataCommand.Condition.SAME_HASH, expected.hash(), value, ttlMillis)
+                : update(key, DataCommand.Condition.EQUAL, expected, value, ttlMillis);
+    }
+
+    /** Returns the first entry of a linearizable query, which a command is about to displace, or null. */
+    DataQuery.@Nullable Entry beforeDisplacing(DataQuery query) {
+        checkWritable();
+        return at(Consistency.LINEARIZABLE).read(query).first();
+    }
+
+    /**
+     * Decodes the value that a command has displaced. The caller has checked the value beforehand, so this fails only
+     * if another write came in between.
+     *
+     * @param putBack undoes the command, and tells whether it could
+     */
+    <T> T displaced(Supplier<T> decoder, BooleanSupplier putBack) {
+        try {
+            return decoder.get();
+        } catch (ServiceException unreadable) {
+            String fate;
+            try {
+                fate = putBack.getAsBoolean() ? "has put it back" : "a later write has taken its place";
+            } catch (MusterException e) {
+                fate = "has failed to put it back (" + e.getMessage() + ")";
+            }
+            throw new AppliedCallException("the call has taken a value from '" + name + "' and " + fate, unreadable);
+        }
     }
 
     void clear() {

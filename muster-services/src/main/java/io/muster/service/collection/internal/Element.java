@@ -51,6 +51,7 @@ final class Element<T> {
     private final WaitingWork waiting;
     private final Builds builds;
     private final boolean mayChange;
+    private final boolean mayRefuse;
 
     /** Whether this node has decoded a value and dropped a part that its classes lack. */
     private volatile boolean readPartly;
@@ -64,7 +65,23 @@ final class Element<T> {
         this.raw = rawOf(boxed);
         List<TypeOutline> outlines = codec.outlines();
         this.mayChange = !outlines.isEmpty();
+        this.mayRefuse = !isOfJdk(boxed);
         builds.define(outlines);
+    }
+
+    private static boolean isOfJdk(Type type) {
+        return switch (type) {
+            case Class<?> plain -> plain.getClassLoader() == null;
+            case ParameterizedType generic ->
+                isOfJdk(generic.getRawType())
+                        && Stream.of(generic.getActualTypeArguments()).allMatch(Element::isOfJdk);
+            default -> false;
+        };
+    }
+
+    /** Returns whether decoding runs classes of the application, which may refuse what another build has stored. */
+    boolean mayRefuse() {
+        return mayRefuse;
     }
 
     static Class<?> rawOf(Type type) {
@@ -167,7 +184,7 @@ final class Element<T> {
         return decodeWith(() -> codec.decodeStored(bytes.array()));
     }
 
-    /** Decodes a value that is offered only once, as to a watcher, even if its containers lose elements. */
+    /** Decodes a value for a watcher, which is offered it only once, even if its containers lose elements. */
     T decodeRemoved(Bytes bytes) {
         return decodeWith(() -> codec.decodeRemoved(bytes.array()));
     }

@@ -35,7 +35,7 @@ class KeyView<K> extends AbstractSet<K> {
 
     @Override
     public boolean remove(@Nullable Object key) {
-        return map.remove(key) != null;
+        return map.discard(key);
     }
 
     @Override

@@ -97,8 +97,31 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
         return reply;
     }
 
-    private Optional<E> removed(DataReply reply) {
-        return Optional.ofNullable(DataAccess.valueOf(reply)).map(elements::decodeRemoved);
+    /** Throws if {@code decoder} refuses the element that a command is about to displace. */
+    private void check(int index, boolean fromEnd, Function<Bytes, E> decoder) {
+        DataQuery.Entry present =
+                elements.mayRefuse() ? access.beforeDisplacing(new DataQuery.AtIndex(index, fromEnd)) : null;
+        if (present != null) {
+            var unused = decoder.apply(present.value());
+        }
+    }
+
+    /** Removes and returns an element, unless {@code decoder} refuses it. */
+    private Optional<E> take(int index, boolean fromEnd, Function<Bytes, E> decoder, UnaryOperator<DataReply> checked) {
+        check(index, fromEnd, decoder);
+        return Optional.ofNullable(DataAccess.valueOf(checked.apply(splice(index, fromEnd, true, List.of()))))
+                .map(old -> access.displaced(
+                        () -> decoder.apply(old), () -> insert(index, fromEnd, old) || insert(0, true, old)));
+    }
+
+    private boolean insert(int index, boolean fromEnd, Bytes value) {
+        var insertion = new DataCommand.Splice(name(), access.type(), index, fromEnd, false, null, List.of(value));
+        return !(access.write(insertion) instanceof DataReply.OutOfRange);
+    }
+
+    private E decodeWhole(Bytes value) {
+        elements.requireWhole(value);
+        return elements.decode(value);
     }
 
     @Override
@@ -127,8 +150,10 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
     public E set(int index, E element) {
         elements.beforeOverwrite(
                 () -> access.read(new DataQuery.AtIndex(index, false)).value());
-        return removed(within(index, replace(index, null, elements.encode(element))))
-                .orElseThrow();
+        Bytes next = elements.encode(element);
+        check(index, false, elements::decode);
+        Bytes old = Objects.requireNonNull(DataAccess.valueOf(within(index, replace(index, null, next))));
+        return access.displaced(() -> elements.decode(old), () -> replace(index, next, old) instanceof DataReply.Item);
     }
 
     /** Replaces an element. Only the growth in size counts against {@code muster.collections.max-bytes}. */
@@ -188,7 +213,8 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
 
     @Override
     public E remove(int index) {
-        return removed(within(index, splice(index, false, true, List.of()))).orElseThrow();
+        return take(index, false, elements::decode, reply -> within(index, reply))
+                .orElseThrow();
     }
 
     @Override
@@ -215,12 +241,12 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
 
     @Override
     public Optional<E> pollFirst() {
-        return removed(splice(0, false, true, List.of()));
+        return take(0, false, this::decodeWhole, UnaryOperator.identity());
     }
 
     @Override
     public Optional<E> pollLast() {
-        return removed(splice(0, true, true, List.of()));
+        return take(0, true, this::decodeWhole, UnaryOperator.identity());
     }
 
     @Override

@@ -124,6 +124,13 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
         return bytes == null ? null : slots.exchange(bytes, DataCommand.Condition.ALWAYS, null, 0);
     }
 
+    /** Removes a key without decoding its value, and returns whether it was present. */
+    boolean discard(@Nullable Object key) {
+        Bytes bytes = keys.encodeQuery(key);
+        return bytes != null
+                && access.update(bytes, DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0) instanceof DataReply.Item;
+    }
+
     @Override
     @SuppressWarnings("unchecked") // encodeQuery has checked the class
     public boolean remove(@Nullable Object key, @Nullable Object value) {

@@ -1,9 +1,9 @@
 package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
+import io.muster.ServiceException;
 import io.muster.service.collection.ReplicatedPriorityQueue;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.builds.Unreadable;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -20,10 +20,41 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         return new QueueView<>(other, keys.with(other), values);
     }
 
-    private Optional<Item<K, V>> item(DataReply reply, Function<Bytes, V> decoder) {
-        return reply instanceof DataReply.Item item
-                ? Optional.of(new Item<>(keys.decode(item.key()), decoder.apply(item.value()), item.priority()))
+    private Item<K, V> decode(DataReply.Item item) {
+        return new Item<>(keys.decode(item.key()), values.decode(item.value()), item.priority());
+    }
+
+    private Item<K, V> decodeWhole(DataReply.Item item) {
+        values.requireWhole(item.value());
+        return decode(item);
+    }
+
+    private boolean mayRefuse() {
+        return keys.element().mayRefuse() || values.mayRefuse();
+    }
+
+    /** Throws if {@code decoder} refuses the item that a command is about to remove. */
+    private void check(DataQuery query, Function<DataReply.Item, Item<K, V>> decoder) {
+        DataQuery.Entry present = mayRefuse() ? access.beforeDisplacing(query) : null;
+        if (present != null) {
+            var unused = decoder.apply(present.item());
+        }
+    }
+
+    /** Returns the item that a command has removed. It is put back if {@code decoder} refuses it. */
+    private Optional<Item<K, V>> removed(DataReply reply, Function<DataReply.Item, Item<K, V>> decoder) {
+        return reply instanceof DataReply.Item taken
+                ? Optional.of(access.displaced(() -> decoder.apply(taken), () -> putBack(taken)))
                 : Optional.empty();
+    }
+
+    private boolean putBack(DataReply.Item taken) {
+        boolean absent = access.at(Consistency.LINEARIZABLE).find(taken.key()) == null;
+        if (absent) {
+            access.write(new DataCommand.Offer(
+                    name(), access.type(), taken.key(), taken.value(), taken.priority(), Integer.MAX_VALUE));
+        }
+        return absent;
     }
 
     @Override
@@ -40,10 +71,26 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         Bytes encodedValue = values.encode(value);
         values.beforeOverwrite(() -> access.find(encodedKey));
         access.admit(encodedKey, encodedValue);
-        return item(
-                access.write(
-                        new DataCommand.Offer(name(), access.type(), encodedKey, encodedValue, priority, capacity)),
-                values::decodeRemoved);
+        if (capacity < Integer.MAX_VALUE && mayRefuse()) {
+            checkEviction(encodedKey, priority, capacity);
+        }
+        var offer = new DataCommand.Offer(name(), access.type(), encodedKey, encodedValue, priority, capacity);
+        return removed(access.write(offer), this::decode);
+    }
+
+    /** Throws if a put would evict an item that this build cannot read. */
+    private void checkEviction(Bytes key, long priority, int capacity) {
+        DataQuery.Entry lowest = access.beforeDisplacing(new DataQuery.Extreme(false));
+        try {
+            if (lowest != null && lowest.priority() <= priority && !lowest.key().equals(key)) {
+                var unused = decode(lowest.item());
+            }
+        } catch (ServiceException unreadable) {
+            DataAccess current = access.at(Consistency.LINEARIZABLE);
+            if (current.size() + (current.find(key) == null ? 1L : 0L) > capacity) {
+                throw unreadable;
+            }
+        }
     }
 
     @Override
@@ -100,20 +147,24 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
 
     @Override
     public Optional<Item<K, V>> find(K key) {
-        return item(first(new DataQuery.Find(keys.encode(key))), values::decode);
+        return first(new DataQuery.Find(keys.encode(key)));
     }
 
-    private DataReply first(DataQuery query) {
-        DataQuery.Entry first = access.read(query).first();
-        return first == null ? new DataReply.Done() : first.item();
+    private Optional<Item<K, V>> first(DataQuery query) {
+        return Optional.ofNullable(access.read(query).first()).map(entry -> decode(entry.item()));
     }
 
     @Override
     public Optional<Item<K, V>> remove(K key) {
-        return access.update(keys.encode(key), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0)
-                        instanceof DataReply.Item item
-                ? Optional.of(new Item<>(key, values.decodeRemoved(item.value()), item.priority()))
-                : Optional.empty();
+        Bytes encoded = keys.encode(key);
+        check(new DataQuery.Find(encoded), this::decode);
+        DataReply reply = access.update(encoded, DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0);
+        return removed(withKey(encoded, reply), this::decode);
+    }
+
+    /** The reply to an update omits the key of its item. */
+    private static DataReply withKey(Bytes key, DataReply reply) {
+        return reply instanceof DataReply.Item item ? new DataReply.Item(key, item.value(), item.priority()) : reply;
     }
 
     @Override
@@ -127,10 +178,6 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
     }
 
     private Optional<Item<K, V>> peek(boolean highest) {
-        return item(end(highest), values::decode);
-    }
-
-    private DataReply end(boolean highest) {
         return first(new DataQuery.Extreme(highest));
     }
 
@@ -148,22 +195,8 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         if (values.outdated()) {
             return pollIfReadable(highest);
         }
-        DataReply reply = access.write(new DataCommand.Poll(name(), access.type(), highest));
-        if (reply instanceof DataReply.Item taken) {
-            try {
-                values.requireWhole(taken.value());
-            } catch (Unreadable newer) {
-                // This node did not know of the newer build before it took the item. Put the item back, unless a later
-                // put has stored its key again.
-                if (access.at(Consistency.LINEARIZABLE).find(taken.key()) == null) {
-                    access.write(new DataCommand.Offer(
-                            name(), access.type(), taken.key(), taken.value(), taken.priority(), Integer.MAX_VALUE));
-                }
-
-                throw newer;
-            }
-        }
-        return item(reply, values::decodeRemoved);
+        check(new DataQuery.Extreme(highest), this::decodeWhole);
+        return removed(access.write(new DataCommand.Poll(name(), access.type(), highest)), this::decodeWhole);
     }
 
     /**
@@ -171,17 +204,18 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
      * so that no unreadable item leaves the queue.
      */
     private Optional<Item<K, V>> pollIfReadable(boolean highest) {
-        access.checkWritable();
         Runnable limit = access.contentionLimit();
-        QueueView<K, V> current = new QueueView<>(access.at(Consistency.LINEARIZABLE), keys, values);
-        while (current.end(highest) instanceof DataReply.Item first) {
-            values.requireWhole(first.value());
+        while (true) {
+            DataQuery.Entry first = access.beforeDisplacing(new DataQuery.Extreme(highest));
+            if (first == null) {
+                return Optional.empty();
+            }
+            Item<K, V> item = decodeWhole(first.item());
             if (access.swap(first.key(), first.value(), null) instanceof DataReply.Item taken) {
-                return item(new DataReply.Item(first.key(), taken.value(), taken.priority()), values::decodeRemoved);
+                return Optional.of(new Item<>(item.key(), item.value(), taken.priority()));
             }
             limit.run();
         }
-        return Optional.empty();
     }
 
     @Override
@@ -215,7 +249,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
                                 last == null ? null : new DataTable.Rank(last.priority(), last.arrival()), descending))
                         .entries())
                 .decoded(
-                        entry -> item(entry.item(), values::decode).orElseThrow(),
+                        entry -> decode(entry.item()),
                         entry -> access.update(entry.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
     }
 

@@ -1,6 +1,7 @@
 package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
+import io.muster.MusterException;
 import io.muster.service.internal.Bytes;
 import java.util.Objects;
 import java.util.function.Function;
@@ -23,16 +24,59 @@ record Slots<V>(DataAccess access, Element<V> values) {
         return values.decodeOrNull(access.find(key));
     }
 
-    /** Puts a value, or removes the key for null, and returns the value that was there. */
+    /**
+     * Puts a value, or removes the key for null, and returns the value that was there. If this build cannot read that
+     * value, the call fails and changes nothing.
+     */
     @Nullable
     V exchange(Bytes key, DataCommand.Condition when, @Nullable V value, long ttlMillis) {
-        if (value != null && when != DataCommand.Condition.ABSENT) {
+        Bytes next = encode(value);
+        if (when == DataCommand.Condition.ABSENT) {
+            return values.decodeOrNull(DataAccess.valueOf(access.update(key, when, Bytes.EMPTY, next, ttlMillis)));
+        }
+        if (next != null) {
             values.beforeOverwrite(() -> access.at(Consistency.LINEARIZABLE).find(key));
         }
-        Bytes old = DataAccess.valueOf(access.update(key, when, Bytes.EMPTY, encode(value), ttlMillis));
-        return old == null || when == DataCommand.Condition.ABSENT
-                ? values.decodeOrNull(old)
-                : values.decodeRemoved(old);
+        if (values.mayRefuse()) {
+            access.checkWritable();
+            Runnable limit = access.contentionLimit();
+            Present<V> present = guess(key);
+            while (true) {
+                Bytes stored = present.bytes == null && when == DataCommand.Condition.PRESENT ? null : next;
+                if (!(access.swap(key, present.bytes, stored, ttlMillis) instanceof DataReply.Unchanged other)) {
+                    return present.value;
+                }
+                present = present(other.value());
+                if (!values.outdated()) {
+                    // The other writers store readable values. Further conditions could starve the caller of a busy
+                    // key.
+                    break;
+                }
+                limit.run();
+            }
+        }
+        Bytes old = DataAccess.valueOf(access.update(key, when, Bytes.EMPTY, next, ttlMillis));
+        return old == null
+                ? null
+                : access.displaced(
+                        () -> values.decode(old), () -> !(access.swap(key, next, old) instanceof DataReply.Unchanged));
+    }
+
+    /** A stored value that this build can read. Both components are null for an absent entry. */
+    private record Present<V>(
+            @Nullable Bytes bytes, @Nullable V value) {}
+
+    private Present<V> present(@Nullable Bytes bytes) {
+        return new Present<>(bytes, values.decodeOrNull(bytes));
+    }
+
+    /** Reads the local replica, which saves a round trip. It may be behind, so only the leader's value is refused. */
+    private Present<V> guess(Bytes key) {
+        try {
+            return present(access.at(Consistency.LOCAL).find(key));
+        } catch (MusterException perhapsOutdated) {
+            return present(access.at(Consistency.LINEARIZABLE).find(key));
+        }
     }
 
     private @Nullable Bytes encode(@Nullable V value) {

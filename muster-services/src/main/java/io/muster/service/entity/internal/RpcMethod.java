@@ -108,7 +108,11 @@ record RpcMethod(
 
     @Nullable
     Object decodeResult(Bytes bytes) {
-        return result == null ? null : result.decode(bytes.array());
+        try {
+            return result == null ? null : result.decode(bytes.array());
+        } catch (MalformedValueException e) {
+            throw FailureCodec.ofResult(e, true);
+        }
     }
 
     Bytes encodeFailure(Throwable thrown) {

@@ -2,6 +2,8 @@ package io.muster.service.workflow.internal;
 
 import io.muster.CallInterruptedException;
 import io.muster.Host;
+import io.muster.ServiceException;
+import io.muster.service.internal.AppliedCallException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.PendingStarts;
@@ -141,8 +143,12 @@ class ExecutionClient implements WorkflowExecution {
     public <R> R request(
             String name, Object value, Class<R> answerType, @Nullable String idempotencyKey, Duration limit)
             throws InterruptedException, TimeoutException {
-        return catalog.payloads()
-                .checked("the answer to '" + name + "'", answerType, ask(name, value, idempotencyKey, limit));
+        Bytes answer = ask(name, value, idempotencyKey, limit);
+        try {
+            return catalog.payloads().checked("the answer to '" + name + "'", answerType, answer);
+        } catch (ServiceException unreadable) {
+            throw new AppliedCallException(this + " has handled the request", unreadable);
+        }
     }
 
     Bytes ask(String name, Object value, @Nullable String idempotencyKey, Duration limit)

@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.service.internal.AppliedCallException;
 import io.muster.service.internal.Driver;
 import io.muster.service.workflow.WorkflowInfo;
 
@@ -96,11 +97,13 @@ public final class Refusals {
 
     /** Returns the exception for a request whose execution has closed without answering it. */
     public static ServiceException unanswered(String type, String key, String name) {
-        return new ServiceException(
-                ServiceCodes.ENDED_WITHOUT_ANSWER,
-                ServiceException.Reason.CLOSED,
-                "workflow " + type + "/" + key + " has ended without answering the request '" + name
-                        + "', or no longer keeps the answer");
+        return new AppliedCallException(
+                "the request was sent",
+                new ServiceException(
+                        ServiceCodes.ENDED_WITHOUT_ANSWER,
+                        ServiceException.Reason.CLOSED,
+                        "workflow " + type + "/" + key + " has ended without answering the request '" + name
+                                + "', or no longer keeps the answer"));
     }
 
     /** Returns the exception for a request whose idempotency key was used for a different request. */

@@ -1,12 +1,18 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.CommandTimeoutException;
+import io.muster.MusterException;
+import io.muster.Outcome;
+import io.muster.ServiceException;
 import io.muster.release.OpenWork;
+import io.muster.service.internal.AppliedCallException;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.internal.WriteScope;
+import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowCode;
@@ -114,9 +120,21 @@ public final class WorkflowClient implements Workflows {
             throws InterruptedException, TimeoutException {
         Handle<O> run = (Handle<O>) this.<I, O>start(type, key, input);
         catalog.contexts().gate().beforeWait();
-        return run.created()
-                ? run.joined(Blocking.during(() -> engine().awaitCreated(run.type(), key, run.runId(), limit)), limit)
-                : run.join(limit);
+        if (!run.created()) {
+            return run.join(limit);
+        }
+        try {
+            return run.joined(Blocking.during(() -> engine().awaitCreated(run.type(), key, run.runId(), limit)), limit);
+        } catch (MusterException e) {
+            if (e.outcome() != Outcome.DEFINITE) {
+                throw e;
+            }
+            if (e instanceof ServiceException refusal && (!e.retryable() || e instanceof Unreadable)) {
+                throw new AppliedCallException(run + " was started", refusal);
+            }
+            throw new CommandTimeoutException(
+                    run + " was started, so repeat the call only with the same key: " + e.getMessage(), null);
+        }
     }
 
     @Override

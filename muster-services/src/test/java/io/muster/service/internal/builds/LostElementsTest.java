@@ -189,23 +189,22 @@ class LostElementsTest {
         List<Object> seen = new ArrayList<>();
         map.watch(seen::add);
         cluster.sim().runFor(Duration.ofSeconds(1));
-        map.remove("k");
+        map.keySet().remove("k");
         cluster.sim().runFor(Duration.ofSeconds(1));
         assertEquals(2, seen.size(), seen::toString);
     }
 
     @Test
-    void aStoredValueIsRefusedAndARemovedOneIsReturned() {
+    void aStoredValueIsRefusedAndKept() {
         var map = node.collections().map("m", String.class, Basket.class);
         var topic = node.topics().durable("t", Basket.class);
         map.put("kept", basket());
-        map.put("removed", basket());
         topic.publish(basket());
         IGNORES_CASE.set(true);
         assertRefused("Basket", () -> map.get("kept"));
         assertRefused("Basket", () -> map.compute("kept", (key, old) -> old));
         assertRefused("Basket", () -> topic.read(0, 1));
-        assertEquals(1, map.remove("removed").counts().size());
+        assertRefused("Basket", () -> map.remove("kept"));
         IGNORES_CASE.set(false);
         assertEquals(basket(), map.get("kept"));
     }

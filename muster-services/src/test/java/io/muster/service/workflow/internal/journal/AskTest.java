@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.Outcome;
 import io.muster.Sensitive;
 import io.muster.ServiceException;
 import io.muster.service.workflow.Request;
@@ -85,6 +86,18 @@ class AskTest extends JournalFixture {
         assertEquals("approved", run.request("approve", ann, String.class, "k2", LIMIT));
         run.join(LIMIT);
         assertEquals("approved", restartAll("order").request("approve", ann, String.class, "k2", LIMIT));
+        assertEquals(List.of("charge", "approved"), effects);
+    }
+
+    @Test
+    void anAnswerOfAnotherTypeMeansThatTheRequestWasApplied() throws Exception {
+        WorkflowHandle<String> run = start("order", APPROVAL);
+
+        ServiceException failure = assertThrows(
+                ServiceException.class, () -> run.request("approve", new Approve("ann"), Long.class, null, LIMIT));
+
+        assertEquals(Outcome.APPLIED, failure.outcome());
+        run.join(LIMIT);
         assertEquals(List.of("charge", "approved"), effects);
     }
 
