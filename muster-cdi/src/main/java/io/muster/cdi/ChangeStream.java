@@ -10,8 +10,8 @@ import java.lang.annotation.Target;
 /**
  * Feeds a durable topic with events that writes {@linkplain io.muster.ApplyContext#publish publish}. The topic gets
  * each event exactly once, and the events of one group in their order. Put it on the {@link Replicated} bean that
- * publishes them; it covers all events of the type, also those of other beans. An event over 256 KiB is logged and
- * dropped.
+ * publishes them; it covers all events of the type, also those of other beans. A write whose event exceeds
+ * 16 MiB or cannot be encoded fails, and changes nothing.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -32,6 +32,7 @@ final class EntryContext extends ReplayScope implements ApplyContext {
 
     private byte[] secret = GroupSecret.NONE.bytes();
     private long salt;
+    private boolean keepsEvents;
     private @Nullable RandomGenerator random;
     private @Nullable RandomGenerator uuidBits;
     private int uuids;
@@ -51,6 +52,17 @@ final class EntryContext extends ReplayScope implements ApplyContext {
         secret = groupSecret.bytes();
         salt = logged;
         return this;
+    }
+
+    /** Sets whether the entry has the mark of {@link Envelope#markKeepingEvents}. */
+    EntryContext keepingEvents(boolean marked) {
+        keepsEvents = marked;
+        return this;
+    }
+
+    @Override
+    public boolean keepsEvents() {
+        return keepsEvents;
     }
 
     @Override

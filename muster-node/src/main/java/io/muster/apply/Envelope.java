@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *        2: growing, see {@link #markGrowing}
  *        3: the payload ends with a new secret of 32 bytes
  *        4: log time goes back to the leader time
+ *        5: no event may be dropped, see {@link #markKeepingEvents}
  * 10  8  session, from 1                        10  8  session, from 1
  * 18  8  sequence, from 1                       18  8  idle timeout, ms, from 1
  * 26  8  ack: results below it have arrived     26  8  an index that the client knew to be committed
@@ -80,6 +81,7 @@ public final class Envelope {
     private static final byte GROWS = 4;
     private static final byte SECRET = 8;
     private static final byte SETS_TIME = 16;
+    private static final byte KEEPS_EVENTS = 32;
     private static final byte OPEN = 1;
     private static final byte RELEASE = 2;
     private static final byte VOID = 3;
@@ -352,7 +354,9 @@ public final class Envelope {
         CommandId id = id(in);
         byte flags = in.get(FLAGS);
         long ack = in.getLong(ACK);
-        if ((flags & ~(WITH_KEY | BULK | GROWS | SECRET | SETS_TIME)) != 0 || ack < 0 || ack > id.sequence()) {
+        if ((flags & ~(WITH_KEY | BULK | GROWS | SECRET | SETS_TIME | KEEPS_EVENTS)) != 0
+                || ack < 0
+                || ack > id.sequence()) {
             throw new MalformedEnvelopeException("flags " + flags + ", ack " + ack + " of " + id);
         }
         byte[] secret = (flags & SECRET) == 0 ? null : new byte[SECRET_BYTES];
@@ -404,6 +408,15 @@ public final class Envelope {
                 decodeCommand(Payload.wrap(envelope)).bytes());
         copy[FLAGS] = (byte) (envelope[FLAGS] & BULK);
         return copy;
+    }
+
+    /** Flags a COMMAND envelope so that its write fails if a change stream cannot store one of its events. */
+    public static void markKeepingEvents(byte[] envelope) {
+        envelope[FLAGS] |= KEEPS_EVENTS;
+    }
+
+    static boolean keepsEvents(Payload envelope) {
+        return (envelope.byteAt(FLAGS) & KEEPS_EVENTS) != 0;
     }
 
     static boolean setsTime(Payload envelope) {

@@ -65,6 +65,7 @@ public final class ReplicatedState {
     private long resultHash;
     private boolean ran;
     private boolean appliedBulk;
+    private volatile boolean keepsEvents;
     private List<Object> notices = List.of();
     private @Nullable String halted;
     // The next entry's command, if a check has decoded it.
@@ -128,6 +129,7 @@ public final class ReplicatedState {
         reader.optionalSection("release", releases::read);
         reader.optionalSection("voids", voids::read);
         reader.optionalSection("secret", in -> secret = GroupSecret.read(in));
+        reader.optionalSection("events", nothing -> keepsEvents = true);
         reader.section("log", log -> {
             String found = log.string();
             if (!found.equals(group)) {
@@ -205,6 +207,7 @@ public final class ReplicatedState {
         logMillis = base.logMillis;
         duplicates = base.duplicates;
         appliedBulk = base.appliedBulk;
+        keepsEvents = base.keepsEvents;
         fingerprint = Fingerprint.then(base.fingerprint, ended.seal());
         resumeAfter(Math.min(base.applied, ended.seal()), recovery);
         advance(ended.millis());
@@ -290,6 +293,7 @@ public final class ReplicatedState {
         Consumer<Packer> frozenKeys = table.freeze();
         OmittedKeys omitted = table.omitted();
         boolean bulk = appliedBulk;
+        boolean events = keepsEvents;
         GroupSecret frozenSecret = secret;
         return to -> {
             StateFormat.Writer out = new StateFormat.Writer(to);
@@ -300,6 +304,9 @@ public final class ReplicatedState {
                 out.section("voids", openVoids);
             }
             frozenSecret.write(out);
+            if (events) {
+                out.section("events", nothing -> {});
+            }
             out.section("log", section -> {
                 section.string(group);
                 for (long number : log) {
@@ -429,6 +436,9 @@ public final class ReplicatedState {
         }
         advance(command.millis());
         appliedBulk |= command.bulk();
+        if (!keepsEvents && Envelope.keepsEvents(entry.payload())) {
+            keepsEvents = true;
+        }
         secret = command.secret() == null ? secret : new GroupSecret(entry.term(), command.secret());
         Sessions.Session session = sessions.active(command.id().session(), logMillis);
         sessions.sweep(logMillis);
@@ -485,7 +495,8 @@ public final class ReplicatedState {
 
     private Stored run(Entry entry, Envelope.Command command) {
         EntryContext context = new EntryContext(entry.index(), entry.term(), name, groupSeed, logMillis, command.id())
-                .keyedBy(secret, command.id().session());
+                .keyedBy(secret, command.id().session())
+                .keepingEvents(Envelope.keepsEvents(entry.payload()));
         try {
             byte[] result = runner.run(command, context);
             notices = keys.release(context.notices());
@@ -551,6 +562,14 @@ public final class ReplicatedState {
     /** Returns whether the group's secret has all marks of the previous release. Any thread may call this method. */
     public boolean isAtFloor() {
         return GroupSecret.allowsAllValues(secret.bytes());
+    }
+
+    /**
+     * Returns whether an entry with the mark of {@link Envelope#markKeepingEvents} has been applied, so that all
+     * members support it. Any thread may call this method.
+     */
+    public boolean keepsEvents() {
+        return keepsEvents;
     }
 
     /** Returns the number of open client sessions. */

@@ -18,6 +18,11 @@ public interface WorkSource {
         return false;
     }
 
+    /** Returns whether the events of the writes feed a topic. Any thread may call this. */
+    default boolean hasChangeStreams() {
+        return false;
+    }
+
     /** Returns whether so much waits that {@link #fullBacklog} may refuse a command. Any thread may call this. */
     default boolean hasLargeBacklog() {
         return false;

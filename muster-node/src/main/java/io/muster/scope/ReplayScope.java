@@ -58,6 +58,13 @@ public abstract class ReplayScope {
         return false;
     }
 
+    /**
+     * Returns whether no event of this entry may be dropped. If not, a version of Muster that drops some may apply it.
+     */
+    public boolean keepsEvents() {
+        return false;
+    }
+
     /** Returns the scope of the calling thread, or null. */
     public static @Nullable ReplayScope current() {
         return CURRENT.get();

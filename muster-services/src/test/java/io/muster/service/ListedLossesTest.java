@@ -153,7 +153,7 @@ class ListedLossesTest {
     }
 
     @Test
-    void anEventThatItsChangeStreamDropsIsListed() {
+    void anEventThatIsDroppedBesideAnOlderMemberIsListed() {
         AtomicReference<ChangeSource> source = new AtomicReference<>();
         List<ChangeSource.Feed> feeds =
                 List.of(new ChangeSource.Feed("events", String.class, MessageType.of(String.class)));
@@ -166,6 +166,9 @@ class ListedLossesTest {
                         : handler,
                 on -> on.unwrap(TopicModule.class).relay(MusterNode.DEFAULT_GROUP, source.get()),
                 Service.TOPICS);
+        // The restarted nodes cannot tell which version the absent one runs.
+        cluster.sim().ids().forEach(cluster.sim()::crash);
+        List.of("n1", "n2").forEach(cluster.sim()::restart);
         run(10);
         Group group = node().node().group(MusterNode.DEFAULT_GROUP);
         group.call(new byte[1], WriteOptions.of(Duration.ofSeconds(5)));

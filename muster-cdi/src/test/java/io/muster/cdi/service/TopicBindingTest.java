@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
+import io.muster.MusterException;
+import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.cdi.ChangeStream;
 import io.muster.cdi.Container;
@@ -47,6 +49,12 @@ class TopicBindingTest {
                 throw new IllegalArgumentException("planted");
             }
             return count;
+        }
+
+        @Write
+        public void payTwice(int noteLength, ApplyContext context) {
+            context.publish(new Paid(++count, ""));
+            context.publish(new Paid(++count, "x".repeat(noteLength)));
         }
     }
 
@@ -144,6 +152,60 @@ class TopicBindingTest {
                     payments.read(0, 100).stream()
                             .map(message -> message.value().number())
                             .toList());
+        }
+    }
+
+    private static List<Integer> noteLengths(Sim sim, String node) {
+        sim.advance(Duration.ofSeconds(5));
+        DurableTopic<Paid> payments = sim.bean(node, Client.class).payments;
+        return LongStream.range(0, payments.status().nextOffset())
+                .mapToObj(offset ->
+                        payments.read(offset, 1).getFirst().value().note().length())
+                .toList();
+    }
+
+    @Test
+    void anEventThatExceedsOneCommandArrives() {
+        try (Sim sim = Sim.open(4, 1, Till.class, Client.class)) {
+            sim.bean("n1", Till.class).pay(9 << 20, null);
+
+            assertEquals(List.of(9 << 20), noteLengths(sim, "n1"));
+        }
+    }
+
+    @Test
+    void aWriteWhoseEventCannotBeStoredChangesNothing() {
+        try (Sim sim = Sim.open(5, 3, Till.class, Client.class)) {
+            Till till = sim.bean("n2", Till.class);
+            till.pay(1, null);
+
+            MusterException failure = assertThrows(MusterException.class, () -> till.payTwice(16 << 20, null));
+
+            assertEquals(List.of("MUSTER-0404", Outcome.DEFINITE), List.of(failure.code(), failure.outcome()));
+            assertEquals(2, till.pay(2, null));
+            assertEquals(List.of(1, 2), noteLengths(sim, "n3"));
+        }
+    }
+
+    @Test
+    void largeEventsArriveAfterARestartWithoutOneMember() {
+        try (Sim sim = Sim.open(6, 3, Till.class, Client.class)) {
+            sim.bean("n1", Till.class).pay(300_000, null);
+            sim.advance(Duration.ofSeconds(1));
+            List<String> running = List.of("n1", "n2");
+            for (String node : running) {
+                sim.bean(node, ServiceRuntime.class)
+                        .services()
+                        .node()
+                        .administration()
+                        .snapshot("default", Duration.ofSeconds(10));
+            }
+            List.of("n1", "n2", "n3").forEach(sim::crash);
+            running.forEach(sim::restart);
+
+            sim.bean("n1", Till.class).pay(300_001, null);
+
+            assertEquals(List.of(300_000, 300_001), noteLengths(sim, "n2"));
         }
     }
 

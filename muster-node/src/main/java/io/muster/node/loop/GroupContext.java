@@ -51,6 +51,7 @@ public record GroupContext(
                                         state.state().logMillis()),
                                 () -> state.term() >= term.getAsLong()))
                 .caughtUpWhen(() -> state.term() >= term.getAsLong())
+                .keepingEventsWhen(() -> state.state().keepsEvents())
                 .rollingOutWhen(() -> {
                     DivergenceDetector detector = state.detector();
                     return detector != null && detector.isRollingOut();

@@ -53,6 +53,7 @@ public final class CommandCompatibility {
     private @Nullable SecretRenewal secrets;
     private BooleanSupplier caughtUp = () -> true;
     private BooleanSupplier rollsOut = () -> false;
+    private BooleanSupplier keptEvents = () -> false;
 
     public CommandCompatibility(NodePorts node, CommandHandler handler) {
         this(node, handler, WriteGate.OPEN, null, null, null);
@@ -251,6 +252,12 @@ public final class CommandCompatibility {
         return this;
     }
 
+    /** Sets the test of whether the group has applied an entry whose events may not be dropped. */
+    public CommandCompatibility keepingEventsWhen(BooleanSupplier test) {
+        keptEvents = test;
+        return this;
+    }
+
     /** Makes {@link #mark} add the group's secret, unless {@code renewal} is null. */
     public CommandCompatibility renewing(@Nullable SecretRenewal renewal) {
         secrets = renewal;
@@ -262,10 +269,18 @@ public final class CommandCompatibility {
         return secrets == null ? null : secrets.carrierFor(envelope);
     }
 
-    /** Returns an envelope with what only the leader knows: the room for its idempotency key, and a new secret. */
+    /**
+     * Returns an envelope with what only the leader knows: the room for its idempotency key, whether all members keep
+     * large events, and a new secret.
+     */
     public byte[] mark(byte[] envelope) {
         if (keys != null) {
             keys.mark(envelope);
+        }
+        // A member that has been down since this node started counts as older, unless the log shows otherwise.
+        if (WorkSource.of(handler).hasChangeStreams()
+                && (keptEvents.getAsBoolean() || node.peerAdmission().olderMember() == null)) {
+            Envelope.markKeepingEvents(envelope);
         }
         return secrets == null ? envelope : secrets.addTo(envelope);
     }

@@ -10,6 +10,7 @@ import io.muster.MusterNode;
 import io.muster.WriteOptions;
 import io.muster.apply.WorkSource;
 import io.muster.config.ClientIds;
+import io.muster.scope.ReplayScope;
 import io.muster.service.Services;
 import io.muster.service.internal.WriteScope;
 import io.muster.service.job.JobOptions;
@@ -28,9 +29,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -79,7 +82,10 @@ final class ChangeStreamWorkload implements Workload {
                 return command;
             }
             issued++;
-            context.publish(ticket);
+            // Some events exceed the limit of the entries that an older member may apply.
+            boolean large = issued % 16 == 0
+                    && Objects.requireNonNull(ReplayScope.current()).keepsEvents();
+            context.publish(large ? ticket + " ".repeat(257 << 10) : ticket);
             return ticket.getBytes(UTF_8);
         }
 
@@ -142,9 +148,15 @@ final class ChangeStreamWorkload implements Workload {
     }
 
     private static List<String> read(Services services, String topic) {
-        return services.topics().durable(topic, String.class).read(0, 1000).stream()
-                .map(TopicMessage::value)
-                .toList();
+        var durable = services.topics().durable(topic, String.class);
+        List<String> all = new ArrayList<>();
+        // Large events end a page early.
+        for (List<TopicMessage<String>> page = durable.read(0, 1000);
+                !page.isEmpty();
+                page = durable.read(page.getLast().offset() + 1, 1000)) {
+            page.forEach(message -> all.add(message.value().stripTrailing()));
+        }
+        return all;
     }
 
     @Override

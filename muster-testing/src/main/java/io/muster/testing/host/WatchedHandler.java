@@ -69,6 +69,11 @@ final class WatchedHandler
     }
 
     @Override
+    public boolean hasChangeStreams() {
+        return WorkSource.of(replica).hasChangeStreams();
+    }
+
+    @Override
     public boolean hasLargeBacklog() {
         return WorkSource.of(replica).hasLargeBacklog();
     }

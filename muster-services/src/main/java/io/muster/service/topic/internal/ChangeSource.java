@@ -13,6 +13,7 @@ import io.muster.inspect.Inspectable;
 import io.muster.inspect.Rewindable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
+import io.muster.scope.ReplayScope;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Recoveries;
@@ -159,6 +160,11 @@ public final class ChangeSource
     }
 
     @Override
+    public boolean hasChangeStreams() {
+        return !feeds.isEmpty();
+    }
+
+    @Override
     public boolean hasLargeBacklog() {
         return outbox.bytes() > outbox.bytesMax();
     }
@@ -201,17 +207,23 @@ public final class ChangeSource
                 Recoveries.numberOf(context.term()),
                 context.time().toEpochMilli(),
                 0);
+        ReplayScope entry = ReplayScope.current();
+        boolean kept = entry != null && entry.keepsEvents();
         for (Feed feed : feeds) {
             try {
                 if (feed.events.isInstance(event)) {
                     outbox.add(
                             new EventOutbox.Target(feed.topic, feed.type.name(), null),
-                            new TopicCommand.Event(position, feed.type.encodeEvent(event)),
+                            new TopicCommand.Event(
+                                    position, kept ? feed.type.encodeKeptEvent(event) : feed.type.encodeEvent(event)),
                             command,
                             context.term());
                 }
             } catch (CommandRejectedException e) {
-                // The event is dropped: the write has already changed the state, so it cannot be refused.
+                if (kept) {
+                    throw new UnstorableEventError(feed.topic, e);
+                }
+                // The previous release drops the event and answers the write, and all replicas must do the same.
                 Driver.LOG.log(
                         Level.ERROR,
                         ServiceCodes.EVENT_NOT_ENCODABLE + " topic '" + feed.topic + "' misses an event of entry "

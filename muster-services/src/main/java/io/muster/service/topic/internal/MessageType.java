@@ -35,6 +35,11 @@ public record MessageType<T>(
         @Nullable StoredPlace place) {
     static final int BYTES_MAX = 256 << 10;
 
+    private static final String LIMIT = "a message may have 256 KiB";
+
+    /** The limit of an event: twice the default size of a command, and half the default retention of a topic. */
+    static final int EVENT_BYTES_MAX = 16 << 20;
+
     /** The maximum length of a topic or consumer name. Both become part of the name of the consumer's lock. */
     private static final int NAME_MAX = 100;
 
@@ -74,7 +79,7 @@ public record MessageType<T>(
     }
 
     Bytes encode(T message) {
-        return encode(message, codec::encodeStored);
+        return encode(message, codec::encodeStored, BYTES_MAX, LIMIT);
     }
 
     /**
@@ -82,17 +87,22 @@ public record MessageType<T>(
      * releases must give the same result.
      */
     Bytes encodeEvent(T event) {
-        return encode(event, codec::encodeInAnyOrder);
+        return encode(event, codec::encodeInAnyOrder, BYTES_MAX, LIMIT);
     }
 
-    private Bytes encode(T message, Function<T, byte[]> encoder) {
+    /** Like {@link #encodeEvent}, with the limit of the entries whose events may not be dropped. */
+    Bytes encodeKeptEvent(T event) {
+        return encode(event, codec::encodeInAnyOrder, EVENT_BYTES_MAX, "an event may have 16 MiB");
+    }
+
+    private Bytes encode(T message, Function<T, byte[]> encoder, int maxBytes, String limit) {
         Objects.requireNonNull(message, "a message cannot be null");
         // The check asks other nodes, so for a write the relay makes it.
         if (WriteScope.current() == null) {
             beforeWrite();
         }
         builds.announce();
-        return UserValues.encode(() -> encoder.apply(message), name, BYTES_MAX, "a message may have 256 KiB");
+        return UserValues.encode(() -> encoder.apply(message), name, maxBytes, limit);
     }
 
     /** Returns the sensitive values in a message, which the failure of a handler may quote. */

@@ -114,7 +114,8 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
         source.onDrop(topic -> stalls.listWarning(
                 "topic " + topic,
                 ServiceCodes.EVENT_NOT_ENCODABLE + " its change stream has dropped an event that is over 256 KiB or"
-                        + " cannot be encoded. The node's log names the entry"));
+                        + " cannot be encoded, because a member may run the previous version of Muster."
+                        + " Upgrade and start all members. The node's log names the entry"));
         Destination topics =
                 new TopicDestination(running().group, tables, running().space, group.name(), this::recordTypes);
         onStop.add(new EventRelay(running().group.node(), group, source.outbox(), topics, stalls).start());
