@@ -334,6 +334,11 @@ public final class Replica {
         return halted == null && roleState instanceof Leader && state.durability.durableIndex() < state.log.lastIndex();
     }
 
+    /** Returns the current term, at less cost than {@link #status()}. */
+    public long term() {
+        return state.term();
+    }
+
     /** Returns the newest membership, committed or not. It is empty if none is known. */
     public Membership members() {
         return state.members();

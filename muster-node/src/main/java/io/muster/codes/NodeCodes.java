@@ -29,6 +29,7 @@ public final class NodeCodes {
     public static final String RESOURCE_EXHAUSTED = "MUSTER-0207";
     public static final String SLOW_DISK = "MUSTER-0208";
     public static final String DISK_ERROR = "MUSTER-0209";
+    public static final String GROUP_SUPERSEDED = "MUSTER-0210";
 
     // Connections
     public static final String CONFIGURATION_DIFFERS = "MUSTER-0340";

@@ -226,7 +226,7 @@ public final class NodeAssembly {
                 .orElse(NodeStorage.Origin.bootstrapping(
                         restored.voters(), config.node().clusterName()));
         try {
-            return form(origin, node -> {});
+            return form(origin.beside(establishedGroups(found)), node -> {});
         } catch (StorageException damage) {
             OfflineDataDirectory data = repairable(damage);
             if (data == null || !cluster.known()) {
@@ -269,9 +269,19 @@ public final class NodeAssembly {
      */
     private Map<String, ClusterId> survey() {
         HandshakePolicy policy = new BootstrapHandshake(true, environment);
-        return environment.equals(NodeEnvironment.REAL) && config.storage().dataDirectory() != null
-                ? PeerSurvey.run(config, environment, () -> network.openOnFreePort(policy))
+        return canSurvey() ? PeerSurvey.run(config, environment, () -> network.openOnFreePort(policy)) : Map.of();
+    }
+
+    /** Asks a member of the stored cluster which groups have begun again while this node was down. */
+    private Map<Integer, Long> establishedGroups(ClusterId stored) {
+        HandshakePolicy policy = new BootstrapHandshake(false, environment);
+        return stored.known() && canSurvey()
+                ? PeerSurvey.established(stored, config, environment, () -> network.openOnFreePort(policy))
                 : Map.of();
+    }
+
+    private boolean canSurvey() {
+        return environment.equals(NodeEnvironment.REAL) && config.storage().dataDirectory() != null;
     }
 
     private void requirePeerToJoin() {

@@ -14,6 +14,7 @@ import io.muster.node.clock.TickClock;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.events.EventHub;
 import io.muster.node.groups.ClientDirectory;
+import io.muster.node.groups.GenerationChanges;
 import io.muster.node.groups.GroupReconciler;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.ShardDirectory;
@@ -99,6 +100,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     private @Nullable NodeComponents parts;
     private @Nullable NodeThreads threads;
     private @Nullable Repairs repairs;
+    private @Nullable GenerationChanges generations;
     private final FailureDetector failureDetector;
     private @Nullable GroupReconciler reconciler;
     private @Nullable ShardDirectory directory;
@@ -146,6 +148,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             NodeComponents all,
             NodeThreads ownThreads,
             Repairs ofGroups,
+            GenerationChanges changes,
             @Nullable GroupReconciler groups,
             @Nullable ShardDirectory shards,
             ClientDirectory forClients) {
@@ -154,6 +157,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         parts = all;
         threads = ownThreads;
         repairs = ofGroups;
+        generations = changes;
         reconciler = groups;
         peerAdmission.clockGuard().begin(all::voters, transport::send);
         failureDetector.tolerate(
@@ -316,6 +320,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         // Checking all groups takes several ticks, so this one may have been deleted.
         if (parts == null
                 || repairs == null
+                || generations == null
                 || !localGroup.equals(parts.groups().get(name))) {
             return;
         }
@@ -325,6 +330,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             gate.observe(now);
         }
         repairs.check(localGroup);
+        generations.check(localGroup, now);
         localGroup.driver().checkStanding();
         PublishedStatus seen = localGroup.driver().published();
         if (health.logSpace() == LogSpace.NONE) {

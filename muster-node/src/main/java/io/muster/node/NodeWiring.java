@@ -19,6 +19,7 @@ import io.muster.node.components.NodeComponents;
 import io.muster.node.divergence.BuildsFile;
 import io.muster.node.events.EventHub;
 import io.muster.node.groups.ClientDirectory;
+import io.muster.node.groups.GenerationChanges;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.GroupFactory;
 import io.muster.node.groups.GroupReconciler;
@@ -175,11 +176,13 @@ final class NodeWiring {
                 new NodeHistory(table.staticGroups(), access, duties.history, builds, outlines, application.container);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, parts::endpoints);
+        peerAdmission.report(() -> GenerationChanges.established(table));
         ShardDirectory directory = ShardDirectory.open(access, table, view, storage);
         supervisor.begin(
                 parts,
                 threads,
                 repairs,
+                new GenerationChanges(access, storage, failure -> supervisor.fail(NodeHealth.Part.NODE, failure)),
                 reconciler(factory, table, storage),
                 directory,
                 clients(access, parts, router));

@@ -1,6 +1,7 @@
 package io.muster.wire;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -31,6 +32,7 @@ import java.util.Set;
  * @param level tells the previous release its {@link FormatNumber}; 0 if not reported
  * @param heapUnit its {@code HeapBudget.ownUnit}; 0 if it stores no state or does not report it
  * @param traits what it knows of its cluster's origin
+ * @param established in the response to a probe: the terms of its groups that have begun again or were recovered, by id
  */
 public record HandshakeInfo(
         long directoryId,
@@ -51,7 +53,8 @@ public record HandshakeInfo(
         long clockMillis,
         int level,
         long heapUnit,
-        ClusterTraits traits) {
+        ClusterTraits traits,
+        Map<Integer, Long> established) {
     /**
      * The maximum number of replicated command types that a node lists as supported in its handshake. The list must fit
      * in the handshake frame.
@@ -62,6 +65,9 @@ public record HandshakeInfo(
      * The maximum total length, in characters, of the cluster members' addresses that a node lists in its handshake.
      */
     public static final int MEMBERS_CHARS_MAX = 1024;
+
+    /** The maximum number of groups whose terms a node reports. */
+    public static final int ESTABLISHED_MAX = 64;
 
     private static final int LABELS_CHARS_MAX = 1024;
 
@@ -168,6 +174,7 @@ public record HandshakeInfo(
         labels = List.copyOf(labels);
         incarnations = List.copyOf(incarnations);
         commands = Set.copyOf(commands);
+        established = Map.copyOf(established);
         int chars = address.length() + members.stream().mapToInt(String::length).sum();
         if (starts < 0
                 || leaderRank < 0
@@ -224,6 +231,7 @@ public record HandshakeInfo(
                 clockMillis,
                 level,
                 0,
-                ClusterTraits.NONE);
+                ClusterTraits.NONE,
+                Map.of());
     }
 }

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -22,7 +23,7 @@ import java.util.function.Supplier;
  * |length|93|CC 01|CE crc| map {min, max, cluster (bin 16), name, node, key, inc, lane, to, maxFrame, maxEntry,
  *                                beat, election, schema, format, data, starts, at, leads, wish, knows, members,
  *                                voters, witness, yours, labels, lives, commands (bin, 4 bytes each),
- *                                requests, clock, level, heap, traits}
+ *                                requests, clock, level, heap, traits, terms (bin, 4 + 8 bytes each)}
  * </pre>
  *
  * <p>{@code crc} is the CRC32C of the map. {@code to} and all keys from {@code beat} on are optional.
@@ -33,6 +34,7 @@ public final class HelloCodec {
 
     private static final int KEYS_MAX = 64;
     private static final int CLUSTER_BYTES = 16;
+    private static final int TERM_BYTES = Integer.BYTES + Long.BYTES;
 
     private HelloCodec() {}
 
@@ -96,6 +98,7 @@ public final class HelloCodec {
                 + (info.heapUnit() != 0 ? 1 : 0)
                 + (info.traits().bits() != 0 ? 1 : 0)
                 + (info.peerDirectoryId() != 0 ? 1 : 0)
+                + (info.established().isEmpty() ? 0 : 1)
                 + (info.labels().isEmpty() ? 0 : 1)
                 + (info.incarnations().isEmpty() ? 0 : 1)
                 + (info.commands().isEmpty() ? 0 : 1);
@@ -151,6 +154,14 @@ public final class HelloCodec {
         }
         if (info.traits().bits() != 0) {
             put(packer, "traits", info.traits().bits());
+        }
+        if (!info.established().isEmpty()) {
+            ByteBuffer terms =
+                    ByteBuffer.allocate(TERM_BYTES * info.established().size());
+            new TreeMap<>(info.established())
+                    .forEach((group, term) -> terms.putInt(group).putLong(term));
+            packer.string("terms");
+            packer.binary(terms.array());
         }
     }
 
@@ -233,6 +244,7 @@ public final class HelloCodec {
                 case "name", "node", "to", "at" -> fields.put(key, in.string());
                 case "cluster" -> fields.put(key, cluster(in.binary()));
                 case "commands" -> fields.put(key, numbers(in.binary()));
+                case "terms" -> fields.put(key, terms(in.binary()));
                 default -> in.skip();
             }
         }
@@ -255,6 +267,14 @@ public final class HelloCodec {
             numbers.add(left.getInt());
         }
         return numbers;
+    }
+
+    private static Map<Integer, Long> terms(byte[] bytes) {
+        Map<Integer, Long> terms = new HashMap<>();
+        for (ByteBuffer left = ByteBuffer.wrap(bytes); left.remaining() >= TERM_BYTES; ) {
+            terms.put(left.getInt(), left.getLong());
+        }
+        return terms;
     }
 
     private static ClusterId cluster(byte[] bytes) {
@@ -308,7 +328,8 @@ public final class HelloCodec {
                 (long) fields.getOrDefault("clock", 0L),
                 count(fields, "level"),
                 Math.max(0, (long) fields.getOrDefault("heap", 0L)),
-                ClusterTraits.of((long) fields.getOrDefault("traits", 0L)));
+                ClusterTraits.of((long) fields.getOrDefault("traits", 0L)),
+                (Map<Integer, Long>) fields.getOrDefault("terms", Map.of()));
     }
 
     private static int count(Map<String, Object> fields, String key) {

@@ -1,6 +1,7 @@
 package io.muster.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterNode;
 import io.muster.Preset;
@@ -95,12 +96,34 @@ class ReturningGroupTest {
         chain.mails.forEach((id, jobs) -> assertEquals(1, jobs.size(), id));
     }
 
+    /** Neither the times nor the end of the log tell these jobs from those that the shard has stored. */
+    @Test
+    void itsFirstJobsOutlastALeaderChangeAfterAnUntimedPosition() {
+        assertEquals(JournalReply.Status.OK, deliverWithoutTime("a").status());
+        Services.start(node().property("muster.groups.retired", GROUP), Service.WORKFLOWS, Service.TOPICS)
+                .close();
+        List<String> ids = List.of("b", "c", "d", "e", "f", "g");
+        withGroup(services -> {
+            ids.forEach(id -> chain.write(services, "m" + id));
+            return ids;
+        });
+        place("last");
+        assertTrue(chain.mails.keySet().containsAll(ids), chain.mails::toString);
+    }
+
     /** A shard below level 8 stores no times, also for jobs that were logged when all members could store them. */
     @Test
     void aReplayDoesNotRepeatJobsThatAShardHasReceivedWithoutTimes() {
-        JournalReply stored = withGroup(services -> {
+        assertEquals(JournalReply.Status.OK, deliverWithoutTime("a", "b", "c").status());
+
+        assertEquals(2, place("last"));
+        assertEquals(Set.of("last"), chain.mails.keySet());
+    }
+
+    private JournalReply deliverWithoutTime(String... ids) {
+        return withGroup(services -> {
             // No relay runs in this term, so the position below stands for the delivery.
-            List.of("a", "b", "c").forEach(id -> chain.write(services, "m" + id));
+            List.of(ids).forEach(id -> chain.write(services, "m" + id));
             // The status may lag behind the latest write, so that one starts nothing.
             chain.write(services, "nothing");
             var position = new EventPosition(0, services.node().glance(GROUP).commitIndex(), 0, 0);
@@ -110,9 +133,5 @@ class ReturningGroupTest {
             String channel = StartReceiver.channel(GROUP, "Mailer.send", "");
             return shards.call(shard, new JournalCommand.StartOnce(channel, 1, List.of(untimed)), shards.options());
         });
-        assertEquals(JournalReply.Status.OK, stored.status());
-
-        assertEquals(2, place("last"));
-        assertEquals(Set.of("last"), chain.mails.keySet());
     }
 }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class GeneratedRecoveryTest {
     private static final SeedRange SEEDS = SeedRange.of(5, 1_000);
+    private static final SeedRange RETIREMENTS = SeedRange.of(10, 300);
 
     /** Virtual time does not bound a snapshot that takes exponential time. */
     private static final Duration SEED_LIMIT = Timeouts.minutes(2);
@@ -39,6 +41,28 @@ class GeneratedRecoveryTest {
     }
 
     @Test
+    void aRetiredGroupNeverMeetsItsSuccessor(@TempDir Path directory) throws IOException {
+        try (Builds builds = new Builds(directory)) {
+            for (long seed : RETIREMENTS.toArray()) {
+                try (RetirementRun run = new RetirementRun(seed, builds.of(Edition.FIRST), this::count)) {
+                    report(seed, run::run, run::timeline);
+                }
+            }
+        }
+        System.out.println(RETIREMENTS.count() + " seeds: " + coverage);
+        assertEquals(List.of(), failures);
+    }
+
+    @Test
+    void aNodeThatCrashesAsItRejoinsAGroupIsReadmitted(@TempDir Path directory) throws IOException {
+        try (Builds builds = new Builds(directory);
+                RetirementRun run = new RetirementRun(26, builds.of(Edition.FIRST), this::count)) {
+            report(26, run::run, run::timeline);
+        }
+        assertEquals(List.of(), failures);
+    }
+
+    @Test
     void theMigrationOfANewClusterIsNotForgottenAfterAPowerLoss(@TempDir Path directory) throws IOException {
         try (Builds builds = new Builds(directory)) {
             // The only node loses power before its first snapshot, and starts a build without that migration.
@@ -49,15 +73,23 @@ class GeneratedRecoveryTest {
     }
 
     private void run(long seed, Builds builds) {
-        try (RecoveryRun run = new RecoveryRun(seed, builds, event -> coverage.merge(event, 1, Integer::sum))) {
-            try {
-                run.run();
-            } catch (AssertionError | RuntimeException e) {
-                failures.add(e.toString().lines().findFirst().orElseThrow() + "; repeat it with "
-                        + SeedRange.command("GeneratedRecoveryTest", seed));
-                System.out.println(run.timeline() + "\n" + failures.getLast());
-                e.printStackTrace(System.out);
-            }
+        try (RecoveryRun run = new RecoveryRun(seed, builds, this::count)) {
+            report(seed, run::run, run::timeline);
+        }
+    }
+
+    private void count(String event) {
+        coverage.merge(event, 1, Integer::sum);
+    }
+
+    private void report(long seed, Runnable run, Supplier<String> timeline) {
+        try {
+            run.run();
+        } catch (AssertionError | RuntimeException e) {
+            failures.add(e.toString().lines().findFirst().orElseThrow() + "; repeat it with "
+                    + SeedRange.command("GeneratedRecoveryTest", seed));
+            System.out.println(timeline.get() + "\n" + failures.getLast());
+            e.printStackTrace(System.out);
         }
     }
 }

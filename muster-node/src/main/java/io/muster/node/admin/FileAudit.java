@@ -83,7 +83,7 @@ record FileAudit(String member, Map<Integer, Long> erased) {
         if (name.matches("blobs-.*\\.mv")) {
             return "the cache of closed workflows has unerased free space: stop the member, delete it, and start";
         }
-        if (name.matches("(damaged|outdated)-\\d+|kept/.*|export-.*\\.tmp")) {
+        if (name.matches("(damaged|outdated|superseded)-\\d+|kept/.*|export-.*\\.tmp")) {
             return "the member does not need this copy of earlier data: delete it";
         }
         return "Muster cannot erase it: replace the member if a custom storage owns it, and otherwise delete it";

@@ -7,21 +7,28 @@ import io.muster.transport.NioTransport;
 import io.muster.transport.PeerAddress;
 import io.muster.transport.Transport;
 import io.muster.wire.ClusterId;
+import io.muster.wire.HandshakeInfo;
 import io.muster.wire.Hello;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Asks the configured peers once for their cluster, before this node listens on its port. */
+/** Asks the configured peers once for their cluster and its groups, before this node listens on its port. */
 public final class PeerSurvey implements ProbeReceiver {
     private static final long POLL_NANOS = 1_000_000;
 
     private final Map<String, ClusterId> clusters = new TreeMap<>();
+    private final ClusterId own;
+    private @Nullable Map<Integer, Long> established;
 
-    private PeerSurvey() {}
+    private PeerSurvey(ClusterId own) {
+        this.own = own;
+    }
 
     /**
      * Connects to each configured peer and asks which cluster the peer belongs to. Blocks until every peer has answered
@@ -34,7 +41,23 @@ public final class PeerSurvey implements ProbeReceiver {
      */
     public static Map<String, ClusterId> run(
             MusterConfig config, NodeEnvironment environment, Supplier<Transport> transports) {
-        PeerSurvey survey = new PeerSurvey();
+        PeerSurvey survey = new PeerSurvey(ClusterId.UNKNOWN);
+        survey.ask(config, environment, transports);
+        return survey.clusters;
+    }
+
+    /**
+     * Returns the {@link HandshakeInfo#established} of the first member of a cluster that answers, or an empty map if
+     * none does. Blocks like {@link #run}, but only until that answer.
+     */
+    public static Map<Integer, Long> established(
+            ClusterId cluster, MusterConfig config, NodeEnvironment environment, Supplier<Transport> transports) {
+        PeerSurvey survey = new PeerSurvey(cluster);
+        survey.ask(config, environment, transports);
+        return Objects.requireNonNullElse(survey.established, Map.of());
+    }
+
+    private void ask(MusterConfig config, NodeEnvironment environment, Supplier<Transport> transports) {
         List<Transport> all = new ArrayList<>();
         try {
             for (MusterConfig.Peer peer : config.peers().list()) {
@@ -46,13 +69,12 @@ public final class PeerSurvey implements ProbeReceiver {
             long deadline =
                     environment.nanoTime() + config.limits().handshakeTimeout().toNanos();
             List<Transport> open = new ArrayList<>(all);
-            while (!open.isEmpty() && deadline - environment.nanoTime() > 0) {
-                open.removeIf(survey::hasEnded);
+            while (!open.isEmpty() && established == null && deadline - environment.nanoTime() > 0) {
+                open.removeIf(this::hasEnded);
             }
         } finally {
             all.forEach(Transport::close);
         }
-        return survey.clusters;
     }
 
     /**
@@ -72,6 +94,9 @@ public final class PeerSurvey implements ProbeReceiver {
     public void onIdentified(PeerAddress address, Hello who) {
         if (who.cluster().known() || RestoreOffer.of(who) != null) {
             clusters.put(who.nodeId(), who.cluster());
+        }
+        if (own.known() && own.equals(who.cluster())) {
+            established = who.info().established();
         }
     }
 }

@@ -10,6 +10,7 @@ import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.state.StateCopies;
+import io.muster.node.storage.Generation;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.EntryId;
 import io.muster.raft.Membership;
@@ -147,6 +148,11 @@ public final class ClientDirectory {
                 && report.commit().index() < before.commit().index()) {
             // The log has gone back, because a new leader reports only after committing all entries of earlier terms.
             regression = shorterLog(group);
+            return;
+        }
+        if (Generation.isEstablished(before.commit().index())
+                && Generation.compare(report.commit().term(), before.commit().term()) > 0) {
+            regression = "group " + group.handle().name() + " has begun again";
             return;
         }
         if (group.driver().onReport(report)) {

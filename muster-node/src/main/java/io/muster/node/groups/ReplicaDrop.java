@@ -6,7 +6,6 @@ import io.muster.node.state.ApplyTask;
 import io.muster.node.storage.LogTask;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.storage.ReplicaFloors;
-import io.muster.raft.EntryId;
 import io.muster.raft.Restored;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +20,18 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaDrop {
     private static final long RETRY_NANOS = 1_000_000_000L;
 
+    /** The step that empties the group's log. It runs on the log thread. */
+    interface LogChange {
+        /** Returns the {@linkplain ReplicaFloors#floor floor} of the empty replica, or null if the disk is full. */
+        @Nullable
+        Long run();
+    }
+
     private final LocalGroup group;
-    private final EntryId without;
+    private final NodeAccess node;
     private final NodeLoop loop;
     private final NodeStorage storage;
-    private final ReplicaFloors floors;
+    private final LogChange emptyLog;
 
     private long startAt;
     private boolean running;
@@ -36,16 +42,13 @@ final class ReplicaDrop {
     private volatile long floor;
     private volatile boolean returned;
 
-    /**
-     * Starts to remove this node's replica of a group. The replica processes no further input. {@code without}
-     * identifies a committed log entry at which the group's configuration does not include this node.
-     */
-    ReplicaDrop(LocalGroup group, EntryId without, NodeLoop loop, NodeStorage storage, ReplicaFloors floors, long now) {
+    /** Starts to remove this node's replica of a group. The replica processes no further input. */
+    ReplicaDrop(LocalGroup group, NodeAccess node, NodeStorage storage, LogChange emptyLog, long now) {
         this.group = group;
-        this.without = without;
-        this.loop = loop;
+        this.node = node;
+        this.loop = node.loop();
         this.storage = storage;
-        this.floors = floors;
+        this.emptyLog = emptyLog;
         // Starts in a later loop iteration: the replica's last writes reach the log thread at the end of this one.
         this.startAt = now + 1;
         group.driver().freeze();
@@ -67,6 +70,7 @@ final class ReplicaDrop {
             if (empty != null && storage.snapshots().marks(id).isEmpty()) {
                 group.driver().placement().floor(floor);
                 group.driver().reopen(empty);
+                node.ports().membersChanged();
                 return true;
             }
             // Retries later, because the disk is full or a backup is still reading a snapshot.
@@ -79,8 +83,9 @@ final class ReplicaDrop {
     }
 
     private void emptyLog(int id) {
-        if (emptied == null && floors.drop(storage.log(), id, without)) {
-            floor = floors.floor(id);
+        Long next = emptied == null ? emptyLog.run() : null;
+        if (next != null) {
+            floor = next;
             emptied = storage.log().restored(id);
         }
     }

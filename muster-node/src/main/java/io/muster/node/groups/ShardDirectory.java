@@ -148,7 +148,10 @@ public final class ShardDirectory {
                 && report.commit().atLeastAsUpToDateAs(driver.configuration())
                 && local.role() != Role.LEADER
                 && (local.last() > 0 || local.snapshot() > 0)) {
-            drops.put(driver.id(), new ReplicaDrop(shard, report.commit(), node.loop(), storage, floors, now));
+            int id = driver.id();
+            ReplicaDrop.LogChange emptyLog =
+                    () -> floors.drop(storage.log(), id, report.commit()) ? floors.floor(id) : null;
+            drops.put(id, new ReplicaDrop(shard, node, storage, emptyLog, now));
         }
     }
 
@@ -159,7 +162,6 @@ public final class ShardDirectory {
                 shard.driver().onPeerChange(new Input.PeerSilent(member.key(), false));
             }
         }
-        node.ports().membersChanged();
         node.ports()
                 .metrics()
                 .telemetry()

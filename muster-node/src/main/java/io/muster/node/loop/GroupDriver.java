@@ -14,11 +14,13 @@ import io.muster.node.call.WriteCall;
 import io.muster.node.clock.GroupTimes;
 import io.muster.node.events.EventHub;
 import io.muster.node.membership.AdminRequest;
+import io.muster.node.membership.GenerationFence;
 import io.muster.node.membership.IdentityFence;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.state.Capture;
+import io.muster.node.storage.Generation;
 import io.muster.node.storage.GroupIds;
 import io.muster.node.storage.LogTask;
 import io.muster.node.write.CommandCompatibility;
@@ -78,6 +80,7 @@ public final class GroupDriver {
     private final PendingReads reads;
     private final MembershipCoordinator coordinator;
     private final IdentityFence fence;
+    private final GenerationFence generations;
     private final LeadershipTracker leadership;
 
     private final ReadLeases readLeases = new ReadLeases();
@@ -148,6 +151,8 @@ public final class GroupDriver {
                 groupContext.node().peerAdmission(),
                 () -> replica.members(),
                 () -> placement.mayVote(replica));
+        this.generations = new GenerationFence(
+                groupContext.name(), groupContext.node().config().timing().electionTimeout(), this::status);
         this.leadership = new LeadershipTracker(groupContext, events, coordinator.placement());
         this.forwarded = new ForwardedWrites(leadership, coordinator, proposals, queue, answers);
         open(start.restored());
@@ -189,11 +194,18 @@ public final class GroupDriver {
         publish();
     }
 
-    /** Records a shard leader's report of the shard's members. Returns false if a newer report is already known. */
+    /** Records a shard leader's report of the shard's members. Returns false if it is outdated. */
     public boolean onReport(LeaderReport report) {
         begin();
         changed = true;
-        return placement.onReport(report, now);
+        EntryId commit = report.commit();
+        return (!Generation.isEstablished(commit.index())
+                        || generations.acceptsLeader(commit.term(), replica.term(), now))
+                && placement.onReport(report, now);
+    }
+
+    public GenerationFence generations() {
+        return generations;
     }
 
     public ReplicaPlacement placement() {
@@ -328,7 +340,7 @@ public final class GroupDriver {
         // Ignores TimeoutNow while stopping: this node has just given up leadership, and would refuse all writes.
         boolean late =
                 message instanceof Message.TimeoutNow && groupContext.node().stopping();
-        if (!late && fence.accepts(message)) {
+        if (!late && generations.accepts(message, replica.term(), outlets.now()) && fence.accepts(message)) {
             step(new Input.Received(publisher.lag().withoutStaleQuiesce(message, outlets.tick())));
         }
     }

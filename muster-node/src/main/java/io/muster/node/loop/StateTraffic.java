@@ -8,6 +8,7 @@ import io.muster.node.membership.LeaderPlacement;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ApplyTask;
+import io.muster.node.storage.Generation;
 import io.muster.node.write.CommandCompatibility;
 import io.muster.node.write.MemberSchemas;
 import io.muster.raft.Effect;
@@ -65,7 +66,11 @@ final class StateTraffic {
      */
     boolean onReply(long peer, Call.Reply reply) {
         if (reply.token() == PeerMessage.TOKEN) {
-            onCheck(peer, reply.payload());
+            // The index is the sender's term, or 0 from the previous release.
+            if (reply.index() == 0
+                    || Generation.compare(reply.index(), status.get().term()) == 0) {
+                onCheck(peer, reply.payload());
+            }
             if (schemas != null) {
                 // Sends the schema too: followers that connected before the group was created have not exchanged
                 // schemas.
@@ -106,10 +111,11 @@ final class StateTraffic {
     }
 
     void sendCheck(LoopEvent.ToPeer message) {
+        long term = status.get().term();
         group.node()
                 .send(
                         message.peer,
-                        new Call.Reply(group.id(), PeerMessage.TOKEN, Call.Reply.APPLIED, 0, message.payload));
+                        new Call.Reply(group.id(), PeerMessage.TOKEN, Call.Reply.APPLIED, term, message.payload));
     }
 
     /**

@@ -127,6 +127,22 @@ public final class LocalIdentity {
         entered(text, before);
     }
 
+    /**
+     * Handles the discovery that this node has deleted the log of a group which goes on. A directory that is
+     * quarantined, or that this process has renewed, keeps its id, because the replica has acknowledged nothing under
+     * that id.
+     */
+    public void onLogDeleted(String text) {
+        if (!renewed && !isQuarantined()) {
+            onRollback(text);
+        }
+    }
+
+    /** Returns whether the current state will outlast a crash. */
+    public boolean isDurable() {
+        return metadata.isDurable();
+    }
+
     private void quarantine(String text) {
         // Sets the reason first, so that no other thread sees the quarantine without it.
         rejected(NodeCodes.AWAITING_READMISSION + " " + text);

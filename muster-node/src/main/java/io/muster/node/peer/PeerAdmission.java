@@ -54,6 +54,7 @@ public final class PeerAdmission implements HandshakePolicy {
     private final ClientAdmission asClient = new ClientAdmission(this);
     private LoggedMembership logs = LoggedMembership.NONE;
     private Supplier<List<String>> addresses = List::of;
+    private Supplier<Map<Integer, Long>> established = Map::of;
     private final RemovalNotice removal = new RemovalNotice();
     private final boolean temporary;
     private final Map<Long, String> moves = new TreeMap<>();
@@ -97,6 +98,11 @@ public final class PeerAdmission implements HandshakePolicy {
         startedAt = environment.nanoTime();
     }
 
+    /** Sets the source of {@link HandshakeInfo#established}. Must be called before the first handshake. */
+    public void report(Supplier<Map<Integer, Long>> terms) {
+        established = terms;
+    }
+
     @Override
     public HandshakeInfo info(long peer, @Nullable Hello theirs) {
         NodeMetadata own = metadata.current();
@@ -123,7 +129,8 @@ public final class PeerAdmission implements HandshakePolicy {
                 isProbeReply ? 0 : clockGuard.reported(),
                 FormatNumber.PREVIOUS,
                 isProbeReply ? 0 : peerRegistry.heap().ownUnit(),
-                own.traits());
+                own.traits(),
+                isProbeReply ? established.get() : Map.of());
     }
 
     /**

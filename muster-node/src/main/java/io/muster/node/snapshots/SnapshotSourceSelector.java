@@ -1,6 +1,7 @@
 package io.muster.node.snapshots;
 
 import io.muster.duty.ConfinedTo;
+import io.muster.raft.EntryId;
 import io.muster.raft.SnapshotMark;
 import io.muster.wire.Call;
 import java.util.ArrayDeque;
@@ -29,7 +30,7 @@ final class SnapshotSourceSelector {
 
     private boolean underway;
     private int group;
-    private long least;
+    private EntryId least = EntryId.ZERO;
     private long token;
     /**
      * The key of the follower that is being asked for a snapshot or has been chosen as the download source; 0 if there
@@ -64,7 +65,7 @@ final class SnapshotSourceSelector {
         underway = true;
         group = id;
         token = number;
-        least = offered.last().index();
+        least = offered.last();
         left.addAll(followers);
     }
 
@@ -117,7 +118,7 @@ final class SnapshotSourceSelector {
             if (!skipped.containsKey(peer)) {
                 asked = peer;
                 askedAt = now;
-                out.send(peer, Call.SnapshotAsk.newest(group, token, least));
+                out.send(peer, Call.SnapshotAsk.newest(group, token, least.index()));
             }
         }
         return asked != 0;
@@ -126,7 +127,7 @@ final class SnapshotSourceSelector {
     /** Repeats an open request to a peer that has just connected, because the first one was probably lost. */
     void onConnected(long peer, SnapshotWorker.Outlets out) {
         if (isAnswer(peer, token)) {
-            out.send(peer, Call.SnapshotAsk.newest(group, token, least));
+            out.send(peer, Call.SnapshotAsk.newest(group, token, least.index()));
         }
     }
 
@@ -150,7 +151,9 @@ final class SnapshotSourceSelector {
      */
     void received(long peer, Call.SnapshotHeld held) {
         if (isAnswer(peer, held.token())) {
-            if (held.mark().last().index() >= least) {
+            // The snapshot of a retired group may have any index, but has an earlier term.
+            EntryId last = held.mark().last();
+            if (last.index() >= least.index() && last.term() >= least.term()) {
                 found = held.mark();
             } else {
                 dismiss();

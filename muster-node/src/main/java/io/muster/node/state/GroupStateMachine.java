@@ -413,10 +413,10 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     void empty() {
         lock.lockWrite();
         try {
-            ReplicatedState initial = loader.loadInitial();
+            // The first entry is a configuration, which leaves the application's state as it was.
+            ReplicatedState initial = applied > 1 ? loader.loadInitial() : loader.blank();
             readableFrom = Math.max(readableFrom, applied);
             last = EntryId.ZERO;
-            members = Payload.EMPTY;
             restoredRange.endAt(0);
             replace(initial);
         } catch (IOException e) {

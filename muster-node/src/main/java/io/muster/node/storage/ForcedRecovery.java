@@ -146,6 +146,7 @@ public final class ForcedRecovery {
             NodeStorage held = new NodeStorage(() -> {}, device, log, id(cluster), metadata, snapshots, null, () -> {});
             SortedSet<Integer> groups = log.groups();
             groups.addAll(snapshots.groups());
+            groups.removeIf(group -> Generation.isRetired(log.restored(group)));
             List<Write> writes = new ArrayList<>();
             long data = metadata.metadata().directoryId();
             Instant now = environment.clock().instant();

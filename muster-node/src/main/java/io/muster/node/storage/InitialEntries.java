@@ -43,6 +43,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
      */
     boolean confirmsDirectory(long key, long data) {
         Set<Integer> known = log.groups();
+        known.removeIf(group -> Generation.isRetired(log.restored(group)));
         return common().anyMatch(known::contains)
                 && common().filter(known::contains).allMatch(group -> {
                     Membership members = committed(restored(group));
@@ -66,7 +67,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
     }
 
     /**
-     * Creates and syncs the Raft log of each group that is new to this node.
+     * Creates and syncs the Raft log of each group that is new to this node, or returns under a retired name.
      *
      * <p>The first entry lists the group's voters. They are copied from an existing group if possible, and otherwise
      * from {@code initialVoters}. Without either, the log stays empty until the leader sends that entry.
@@ -81,14 +82,16 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
         List<Write> batch = new ArrayList<>();
         Set<Integer> here = log.groups();
         for (int group : groups) {
-            if (here.contains(group)) {
+            Restored found = log.restored(group);
+            if (here.contains(group) && !Generation.isRetired(found)) {
                 continue;
             }
             if (voters == null) {
-                batch.add(new Write.SaveHardState(group, 1, HardState.INITIAL));
+                batch.add(new Write.SaveHardState(group, 1, found.hardState()));
             } else {
                 batch.add(new Write.Append(group, 1, List.of(voters.first())));
-                batch.add(new Write.SaveHardState(group, 2, new HardState(1, 0, 1)));
+                long term = Math.max(1, found.hardState().term());
+                batch.add(new Write.SaveHardState(group, 2, new HardState(term, 0, 1)));
             }
         }
         log.write(batch);

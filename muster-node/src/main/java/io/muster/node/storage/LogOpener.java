@@ -130,11 +130,15 @@ record LogOpener(
         }
     }
 
-    private LogStore segments(IdentityFile identity) {
-        LogOptions options = new LogOptions(
+    LogOptions options() {
+        return new LogOptions(
                 Math.toIntExact(config.storage().segmentSize()),
                 BLOCK_BYTES,
                 config.storage().fsync() == MusterConfig.Fsync.GROUP);
+    }
+
+    private LogStore segments(IdentityFile identity) {
+        LogOptions options = options();
         int largest = config.limits().commandSize() + Envelope.OVERHEAD_MAX;
         if (largest > options.payloadBytesMax()) {
             throw new DeploymentRejectedException(

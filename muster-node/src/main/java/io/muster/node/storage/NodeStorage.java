@@ -42,6 +42,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -177,8 +178,18 @@ public record NodeStorage(
     /**
      * The id and the initial voters of the cluster for which a new data directory is initialized. {@code initialVoters}
      * is null if the node joins an existing cluster.
+     *
+     * @param established the terms of the groups that have had a leader on a peer, by id, as far as they are known
      */
-    public record Origin(@Nullable InitialVoters initialVoters, ClusterId cluster) {
+    public record Origin(@Nullable InitialVoters initialVoters, ClusterId cluster, Map<Integer, Long> established) {
+        public Origin(@Nullable InitialVoters initialVoters, ClusterId cluster) {
+            this(initialVoters, cluster, Map.of());
+        }
+
+        public Origin beside(Map<Integer, Long> ofPeers) {
+            return new Origin(initialVoters, cluster, ofPeers);
+        }
+
         public static Origin bootstrapping(InitialVoters initialVoters, String clusterName) {
             return new Origin(initialVoters, initialVoters.clusterId(clusterName));
         }
@@ -221,7 +232,7 @@ public record NodeStorage(
         TreeSet<Integer> all = new TreeSet<>(groups);
         all.addAll(log.groups());
         all.addAll(snapshots.groups());
-        retired.forEach(name -> all.removeIf(id -> OrphanedGroups.goesWith(name, id)));
+        retired.forEach(name -> all.removeIf(id -> OrphanedGroups.goesWith(GroupIds.idOf(name), id)));
         all.forEach(this::restored);
     }
 
@@ -262,6 +273,7 @@ public record NodeStorage(
             Optional<SnapshotStore> custom = directory.opener.storage().snapshots(owner, directory.opener.directory());
             snapshots = compress(custom.orElseGet(() -> snapshotFiles(owner, device)), directory.opener.config());
             ClusterId inForce = idOf(known.map(LogIdentity::clusterId).orElse(cluster));
+            new SupersededLogs(directory.opener, owner, log, snapshots).setAside(origin.established());
             // Considers all groups, because a newly added one has no entries.
             boolean empty = isEmpty(log);
             InitialEntries first = new InitialEntries(log, snapshots, groups, placed);

@@ -2,19 +2,26 @@ package io.muster.node.storage;
 
 import io.muster.codes.NodeCodes;
 import io.muster.log.LogFullException;
+import io.muster.log.LogStore;
+import io.muster.log.NoSpaceException;
 import io.muster.node.telemetry.NodeLogger;
+import io.muster.raft.HardState;
+import io.muster.raft.Restored;
+import io.muster.raft.Write;
+import io.muster.snapshot.SnapshotStore;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Handles groups that have data on this node but no longer exist in the application.
  *
  * <p>Their data is kept for a rollback to the previous release. It also keeps the shared log from being truncated,
- * until an operator retires the groups.
+ * until an operator retires the groups. Of a retired group, only the first term of the next {@link Generation} stays.
  */
 public final class OrphanedGroups {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -34,7 +41,8 @@ public final class OrphanedGroups {
         this.ids = new TreeSet<>(storage.log().groups());
         ids.addAll(storage.snapshots().groups());
         running.forEach(ids::remove);
-        ids.removeIf(id -> creates && id < 0);
+        ids.removeIf(
+                id -> (creates && id < 0) || Generation.isRetired(storage.log().restored(id)));
     }
 
     /**
@@ -52,13 +60,7 @@ public final class OrphanedGroups {
             }
         }
         // Deletes only after validation, so that a rollback of a rejected deployment finds all data.
-        for (String name : retired) {
-            for (int each : List.copyOf(ids)) {
-                if (goesWith(name, each)) {
-                    delete(name, each);
-                }
-            }
-        }
+        retired.forEach(this::retire);
         if (!ids.isEmpty()) {
             LOG.log(
                     Level.WARNING,
@@ -70,22 +72,51 @@ public final class OrphanedGroups {
     }
 
     /**
-     * Returns whether deleting the group named {@code retired} deletes the data of the group {@code id}. That is true
-     * if they are the same group. Deleting the internal group that lists the groups created at run time also deletes
-     * all of those groups.
+     * Returns whether the data of the group {@code id} ends with the group {@code retired}. That is true if they are the
+     * same group. The internal group that lists the groups created at run time also takes all of those with it.
      */
-    static boolean goesWith(String retired, int id) {
-        return id == GroupIds.idOf(retired) || (id < 0 && retired.equals(GroupIds.CATALOG_NAME));
+    static boolean goesWith(int retired, int id) {
+        return id == retired || (id < 0 && retired == GroupIds.idOf(GroupIds.CATALOG_NAME));
     }
 
-    private void delete(String name, int id) {
+    /** Returns the ids of the stored groups that end with a group. */
+    static List<Integer> endingWith(int group, LogStore log, SnapshotStore snapshots) {
+        return Stream.concat(log.groups().stream(), snapshots.groups().stream())
+                .distinct()
+                .filter(id -> goesWith(group, id))
+                .sorted()
+                .toList();
+    }
+
+    /** Deletes the data of a group, and stores the first term of its successor instead. */
+    static void replace(int group, long term, LogStore log, SnapshotStore snapshots) {
+        List<Integer> ended = endingWith(group, log, snapshots);
+        ended.forEach(log::forget);
+        log.write(List.of(new Write.SaveHardState(group, 0, new HardState(term, 0, 0))));
+        log.force();
+        // The snapshots go last, because a compacted log depends on them.
+        ended.forEach(snapshots::forget);
+    }
+
+    /** Also a node without the group's data records the retirement, so that it can help to establish the successor. */
+    private void retire(String name) {
+        int id = GroupIds.idOf(name);
+        Restored found = storage.log().restored(id);
+        boolean hasData = ids.stream().anyMatch(each -> goesWith(id, each));
+        if (Generation.isRetired(found) && !hasData) {
+            return;
+        }
+        long term = found.hardState().term();
         try {
-            storage.log().forget(id);
-            storage.log().force();
-            storage.snapshots().forget(id);
-            ids.remove(id);
+            ReplicaFloors.read(storage.files()).forget(id);
+            replace(
+                    id,
+                    Generation.hasEnded(found) ? term : Generation.successorTerm(term),
+                    storage.log(),
+                    storage.snapshots());
+            ids.removeIf(each -> goesWith(id, each));
             LOG.log(Level.INFO, "group ''{0}'' is retired; its data is deleted", name);
-        } catch (LogFullException e) {
+        } catch (LogFullException | NoSpaceException e) {
             LOG.log(
                     Level.WARNING,
                     NodeCodes.DISK_FULL + " no space to delete group '" + name + "', the next start tries again",

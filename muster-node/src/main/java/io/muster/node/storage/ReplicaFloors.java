@@ -170,6 +170,15 @@ public final class ReplicaFloors {
                 .toList());
     }
 
+    /** Removes the restriction of a group that has ended. Its successor has other log indexes. */
+    void forget(int group) {
+        if (rows.containsKey(group)) {
+            Map<Integer, Row> next = new TreeMap<>(rows);
+            next.remove(group);
+            store(next);
+        }
+    }
+
     private void markNew(Collection<Integer> groups) {
         Map<Integer, Row> next = new TreeMap<>(rows);
         groups.forEach(group -> next.putIfAbsent(group, new Row(0, 0, 0)));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.raft.EntryId;
+import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotDownload.Pace;
 import io.muster.snapshot.SnapshotWriter;
 import io.muster.snapshot.Snapshots;
@@ -57,6 +58,19 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         run(1000);
         assertFetched(mark);
         assertEquals(0, questionsTo(leader));
+    }
+
+    @Test
+    void theLongerSnapshotOfARetiredGroupIsNotTaken() {
+        Snapshots.take(leader.store, 1, 100, BYTES);
+        SnapshotMark retired = new SnapshotMark(new EntryId(170, 1), mark.members());
+        try (SnapshotWriter writer = other.store.write(1, retired)) {
+            writer.write(1);
+            writer.commit();
+        }
+        follower.offer(leader, 1, mark, other);
+        run(1000);
+        assertFetched(mark);
     }
 
     @Test

@@ -34,7 +34,7 @@ final class SimLog implements LogStore {
     @Override
     public Restored restored(int group) {
         Restored restored = log.restored(group);
-        if (!seen.contains(group)) {
+        if (!seen.contains(group) && node.world().checks(group)) {
             seen.add(group);
             Ledger found = new Ledger();
             found.startAt(
@@ -55,6 +55,9 @@ final class SimLog implements LogStore {
     @Override
     public void write(List<Write> writes) {
         for (Write write : writes) {
+            if (!node.world().checks(write.group())) {
+                continue;
+            }
             SimReplica replica = node.replica(write.group());
             if (!replica.stepping() && !writes.equals(given)) {
                 // The bootstrap configuration is written without a replica step.
@@ -74,7 +77,7 @@ final class SimLog implements LogStore {
         // Record this first, because the node may crash during the operation.
         if (group < 0) {
             node.replica(group).forgotten();
-        } else {
+        } else if (node.world().checks(group)) {
             node.replica(group).dropped();
         }
         log.forget(group);

@@ -254,32 +254,44 @@ final class SimRun implements NodeEnvironment, StepObserver {
 
     @Override
     public void created(ReplicaConfig config, Status status) {
-        node.replica(config.group()).created(config, status);
+        if (node.world().checks(config.group())) {
+            node.replica(config.group()).created(config, status);
+        }
     }
 
     @Override
     public void stepping(int group, Input input) {
-        node.replica(group).stepping(input);
+        if (node.world().checks(group)) {
+            node.replica(group).stepping(input);
+        }
     }
 
     @Override
     public void stepped(int group, Input input, List<Effect> effects, Status status) {
-        node.replica(group).stepped(input, effects, status);
+        if (node.world().checks(group)) {
+            node.replica(group).stepped(input, effects, status);
+        }
     }
 
     @Override
     public void reading(int group, long index, long applied) {
-        node.replica(group).reading(index, applied);
+        if (node.world().checks(group)) {
+            node.replica(group).reading(index, applied);
+        }
     }
 
     @Override
     public void known(int group, Consistency level) {
         node.count("reads that asked nobody: " + level);
-        node.replica(group).known(level);
+        if (node.world().checks(group)) {
+            node.replica(group).known(level);
+        }
     }
 
     void sending(Message message) {
-        node.replica(message.group()).sending(message);
+        if (node.world().checks(message.group())) {
+            node.replica(message.group()).sending(message);
+        }
     }
 
     void wakeLoop() {

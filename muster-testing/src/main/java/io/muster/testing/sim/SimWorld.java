@@ -2,6 +2,7 @@ package io.muster.testing.sim;
 
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.node.storage.GroupIds;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.checker.Checkers;
 import io.muster.testing.checker.CommittedLog;
@@ -9,8 +10,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,7 @@ public final class SimWorld {
     // Parsed at the first start, because a node that a test configures itself needs none.
     private final Map<Integer, MusterConfig> configs = new TreeMap<>();
     private final Map<Integer, SimGroup> created = new TreeMap<>();
+    private final Set<Integer> retirable = new TreeSet<>();
     private Map<String, Supplier<CommandHandler>> kinds = Map.of();
     private final BlockingWrites blockingWrites = new BlockingWrites();
     private boolean comparesReplicas = Boolean.getBoolean("muster.sim.divergence");
@@ -238,6 +242,21 @@ public final class SimWorld {
      */
     Stream<SimReplica> createdReplicas(int node) {
         return created.values().stream().map(group -> group.replica(node));
+    }
+
+    /**
+     * Lets a group be retired and begin again. The Raft checkers assume one log for each group, so they skip this one,
+     * and the scenario must check its answers.
+     *
+     * @param group the name of a static group
+     */
+    public void allowRetirement(String group) {
+        retirable.addAll(GroupIds.of(List.of(group)).values());
+    }
+
+    /** Returns whether the Raft checkers watch a group. */
+    boolean checks(int group) {
+        return !retirable.contains(group);
     }
 
     /**

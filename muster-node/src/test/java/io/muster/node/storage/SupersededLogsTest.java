@@ -1,0 +1,160 @@
+package io.muster.node.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.muster.Consistency;
+import io.muster.DataDirectory;
+import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.WriteOptions;
+import io.muster.node.fixture.Await;
+import io.muster.node.fixture.Cluster;
+import io.muster.node.fixture.Journal;
+import io.muster.node.fixture.LogLines;
+import io.muster.spi.CommandHandler;
+import io.muster.spi.Storage;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A group that is retired and begins again, on nodes with real sockets, which ask their peers before they start. */
+@Tag("slow")
+class SupersededLogsTest {
+    private static final String GROUP = "votes";
+
+    private final List<Integer> ports = List.of(Cluster.freePort(), Cluster.freePort(), Cluster.freePort());
+    private final Map<Integer, MusterNode> nodes = new TreeMap<>();
+    private final Map<Integer, Journal> journals = new TreeMap<>();
+    private int voters = 3;
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void stopAll() {
+        nodes.values().forEach(MusterNode::close);
+        nodes.clear();
+    }
+
+    private void deploy(boolean withGroup, int... members) {
+        stopAll();
+        for (int member : members) {
+            start(member, data(member), withGroup);
+        }
+    }
+
+    private Path data(int member) {
+        return directory.resolve("n" + member);
+    }
+
+    private void start(int member, Path data, boolean withGroup) {
+        Map<String, String> keys = new TreeMap<>(Map.of(
+                "muster.preset", "testing",
+                "muster.node.id", "n" + member,
+                "muster.node.port", ports.get(member).toString(),
+                "muster.data.dir", data.toString(),
+                "muster.log.segment-size", "64KiB",
+                "muster.limits.command-size", "1KiB",
+                "muster.snapshot.entries", "20",
+                "muster.compaction.retain-entries", "5",
+                "muster.groups.retired", withGroup ? "" : GROUP));
+        if (voters > 1) {
+            keys.put(
+                    "muster.peers",
+                    IntStream.range(0, voters)
+                            .mapToObj(i -> "n" + i + "=127.0.0.1:" + ports.get(i))
+                            .collect(Collectors.joining(",")));
+        }
+        journals.put(member, new Journal());
+        Map<String, CommandHandler> handlers = new TreeMap<>(Map.of("other", CommandHandler.NONE));
+        if (withGroup) {
+            handlers.put(GROUP, journals.get(member));
+        }
+        MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();
+        nodes.put(member, MusterNode.start(config, handlers, 0, Storage.STANDARD));
+    }
+
+    private List<String> write(int member, String line, int times) {
+        for (int i = 0; i < times; i++) {
+            nodes.get(member)
+                    .group(GROUP)
+                    .call(line.getBytes(StandardCharsets.UTF_8), WriteOptions.of(Cluster.TIMEOUT));
+        }
+        return Collections.nCopies(times, line);
+    }
+
+    private List<String> read(int member) {
+        Await.until("it is ready", () -> nodes.get(member).glance(GROUP).ready());
+        return nodes.get(member)
+                .group(GROUP)
+                .read(Consistency.LINEARIZABLE, Cluster.TIMEOUT, journals.get(member)::lines);
+    }
+
+    @Test
+    void aMemberThatMissedTheRetirementJoinsTheSuccessorAndKeepsItsOldLog() {
+        deploy(true, 0, 1, 2);
+        List<String> old = write(0, "old", 70);
+        assertEquals(old, read(2));
+        deploy(false, 0, 1);
+        deploy(true, 0, 1);
+        List<String> fresh = write(0, "new", 3);
+        assertEquals(fresh, read(1));
+
+        start(2, data(2), true);
+        assertEquals(fresh, read(2));
+        deploy(true, 1, 2);
+        assertEquals(fresh, read(2));
+        assertFalse(Files.exists(data(2).resolve("superseded-2")));
+
+        stopAll();
+        Path aside = data(2).resolve("superseded-1");
+        DataDirectory.at(aside).unsafeNewCluster("n2 goes on alone");
+        voters = 1;
+        start(2, aside, true);
+        assertEquals(old, read(2));
+    }
+
+    @Test
+    void aGroupThatOneOfTwoVotersHasRetiredWaitsUntilBothHave() {
+        voters = 2;
+        deploy(true, 0, 1);
+        write(0, "old", 3);
+        deploy(false, 0);
+        try (LogLines lines = new LogLines()) {
+            deploy(true, 0, 1);
+            Await.until("a warning", () -> !lines.with("MUSTER-0210").isEmpty());
+            assertFalse(nodes.get(0).glance(GROUP).ready());
+        }
+        deploy(false, 0, 1);
+        deploy(true, 0, 1);
+        assertEquals(write(0, "new", 1), read(1));
+    }
+
+    @Test
+    void aForcedRecoveryLeavesARetiredGroupRetired() {
+        deploy(true, 0, 1, 2);
+        write(0, "old", 3);
+        deploy(false, 0);
+        stopAll();
+        assertEquals(
+                1,
+                DataDirectory.at(data(0))
+                        .unsafeNewCluster("n0 goes on alone")
+                        .groups()
+                        .size());
+        voters = 1;
+        deploy(true, 0);
+        assertEquals(List.of(), read(0));
+    }
+}
