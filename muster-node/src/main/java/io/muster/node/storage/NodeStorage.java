@@ -278,7 +278,8 @@ public record NodeStorage(
             boolean empty = isEmpty(log);
             InitialEntries first = new InitialEntries(log, snapshots, groups, placed);
             NodeMetadata metadata = reconcile(directory.metadata.metadata(), empty, first, id);
-            ReplicaFloors.recover(device, log, empty).check(log, placed, directory.metadata.metadata(), metadata);
+            ReplicaFloors.recover(device, log, empty)
+                    .check(log, groups, placed, directory.metadata.metadata(), metadata);
             if (metadata.fullyJoined() && !directory.metadata.metadata().fullyJoined()) {
                 // The fullyJoined flag must be durable before a group's first entry depends on it.
                 directory.metadata.write(metadata);

@@ -153,14 +153,16 @@ public final class ReplicaFloors {
      * node, this method also stores a restriction: the node may vote in a shard only after the shard's configuration
      * lists the current directory.
      *
+     * @param declared the ids of the application's groups; the shards of a removed service do not count
      * @param found the node's metadata on disk
      * @param next the metadata with which the node is now starting
      */
-    void check(LogStore log, Set<Integer> placed, NodeMetadata found, NodeMetadata next) {
-        if (placed.isEmpty() && missing(log) > 0) {
+    void check(LogStore log, Collection<Integer> declared, Set<Integer> placed, NodeMetadata found, NodeMetadata next) {
+        long missing = placed.isEmpty() ? missing(log, declared) : 0;
+        if (missing > 0) {
             throw new DeploymentRejectedException(List.of(NodeCodes.PLACEMENT_MISMATCH
                     + " muster.placement.enabled: this node lacks "
-                    + missing(log)
+                    + missing
                     + " shards that are placed on other nodes: set the key to true." + " To switch placement off, first"
                     + " raise muster.placement.replicas until every node holds every shard"));
         }
@@ -192,7 +194,12 @@ public final class ReplicaFloors {
      * deleted or never had, and which no leader has refilled yet.
      */
     long missing(LogStore log) {
+        return missing(log, rows.keySet());
+    }
+
+    private long missing(LogStore log, Collection<Integer> among) {
         return rows.entrySet().stream()
+                .filter(row -> among.contains(row.getKey()))
                 .filter(row -> log.restored(row.getKey()).terms().lastIndex() <= row.getValue().floor)
                 .count();
     }

@@ -55,10 +55,10 @@ class ReplicaFloorsTest {
     void nodeThatDroppedAShardReplicaRefusesToStartIfConfiguredToHoldAllShards() {
         fillAndDrop(new EntryId(9, 4));
         ReplicaFloors floors = ReplicaFloors.read(device);
-        floors.check(log, Set.of(SHARD), INITIAL_VOTER, INITIAL_VOTER);
+        floors.check(log, Set.of(SHARD), Set.of(SHARD), INITIAL_VOTER, INITIAL_VOTER);
         String message = assertThrows(
                         DeploymentRejectedException.class,
-                        () -> floors.check(log, Set.of(), INITIAL_VOTER, INITIAL_VOTER))
+                        () -> floors.check(log, Set.of(SHARD), Set.of(), INITIAL_VOTER, INITIAL_VOTER))
                 .getMessage();
         assertTrue(message.contains("MUSTER-0932"), message);
     }
@@ -67,7 +67,7 @@ class ReplicaFloorsTest {
     void joiningNodeIsBarredFromVotingInAShardUntilItIsAdmitted() {
         NodeMetadata joiner = NodeMetadata.fresh(1, true);
         assertEquals(ReplicaFloors.NONE, ReplicaFloors.read(device).floor(SHARD));
-        ReplicaFloors.read(device).check(log, Set.of(SHARD), joiner, joiner);
+        ReplicaFloors.read(device).check(log, Set.of(SHARD), Set.of(SHARD), joiner, joiner);
         assertEquals(0, ReplicaFloors.read(device).floor(SHARD));
     }
 

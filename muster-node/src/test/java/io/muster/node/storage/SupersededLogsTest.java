@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.muster.Consistency;
 import io.muster.DataDirectory;
+import io.muster.Group;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.WriteOptions;
@@ -13,6 +14,7 @@ import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.Journal;
 import io.muster.node.fixture.LogLines;
 import io.muster.spi.CommandHandler;
+import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -123,6 +126,45 @@ class SupersededLogsTest {
         voters = 1;
         start(2, aside, true);
         assertEquals(old, read(2));
+    }
+
+    @Test
+    void theGroupsOfASupersededCatalogGoWithIt() {
+        try (Cluster cluster = Cluster.of(directory, 3)) {
+            Map<String, Supplier<CommandHandler>> kinds = Map.of("journal", Journal::new);
+            cluster.kinds = kinds;
+            cluster.startFirst(3);
+            create(cluster.get(0), "old", 30);
+            Await.until(
+                    "n3 has it",
+                    () -> cluster.get(2).node().groups().contains("created")
+                            && cluster.get(2).node().glance("created").appliedIndex() > 30);
+            IntStream.range(0, 3).forEach(cluster::stop);
+            cluster.kinds = Map.of();
+            cluster.with("muster.groups.retired", GroupIds.CATALOG_NAME).startFirst(2);
+            IntStream.range(0, 2).forEach(cluster::stop);
+            cluster.kinds = kinds;
+            cluster.with("muster.groups.retired", "").startFirst(2);
+            create(cluster.get(0), "new", 1);
+
+            Cluster.Member stale = cluster.start(2);
+            Await.until("it halts", () -> stale.reason().contains("MUSTER-0210"));
+            cluster.stop(2);
+            RunningNode node = cluster.start(2).node();
+            Await.until("it runs the group", () -> node.groups().contains("created"));
+            byte[] count = node.group("created")
+                    .call(new byte[1], WriteOptions.of(Cluster.TIMEOUT))
+                    .bytes();
+            assertEquals("2", new String(count, StandardCharsets.UTF_8));
+        }
+    }
+
+    private static void create(Cluster.Member member, String line, int times) {
+        Await.until("it is ready", () -> member.status().ready());
+        Group group = member.node().administration().createGroup("created", "journal", Cluster.TIMEOUT);
+        for (int i = 0; i < times; i++) {
+            group.call(line.getBytes(StandardCharsets.UTF_8), WriteOptions.of(Cluster.TIMEOUT));
+        }
     }
 
     @Test

@@ -117,7 +117,10 @@ public final class PlacedCluster implements AutoCloseable {
                     return own;
                 })
                 .groups(id -> {
-                    services.put(id, Services.prepare(config, List.of(Service.ENTITIES, Service.WORKFLOWS)));
+                    services.put(
+                            id,
+                            Services.prepare(
+                                    config, retires(id) ? List.of() : List.of(Service.ENTITIES, Service.WORKFLOWS)));
                     Map<String, CommandHandler> handlers = new LinkedHashMap<>();
                     handlers.put(MusterNode.DEFAULT_GROUP, CommandHandler.NONE);
                     handlers.putAll(on(id).handlers());
@@ -125,6 +128,9 @@ public final class PlacedCluster implements AutoCloseable {
                 })
                 .onStart(node -> {
                     on(node.id()).attach(node);
+                    if (retires(node.id())) {
+                        return;
+                    }
                     register(on(node.id()));
                     onStart.accept(on(node.id()));
                     if (loading) {
@@ -139,6 +145,10 @@ public final class PlacedCluster implements AutoCloseable {
 
     PlacedCluster(long seed, int nodes, int founders, String... properties) {
         this(seed, nodes, founders, services -> {}, properties);
+    }
+
+    private boolean retires(String node) {
+        return keys.getOrDefault(node, Map.of()).containsKey("muster.groups.retired");
     }
 
     static Entities<Ledger> register(Services services) {
