@@ -1,5 +1,6 @@
 package io.muster.node.history;
 
+import io.muster.node.storage.Generation;
 import io.muster.MusterConfig;
 import io.muster.codes.NodeCodes;
 import io.muster.config.StorageKeys;
@@ -86,6 +87,12 @@ public final class Retention implements LogMaintenance.Task {
     void recover() {
         try {
             open(true);
+            archivers.forEach((group, archiver) -> {
+                // The files are those of a retired group, whose indexes its successor uses again.
+                if (Generation.hasEnded(stored.restored(group))) {
+                    archiver.archive.clear();
+                }
+            });
             if (!inherits) {
                 archivers.values().forEach(each -> each.catchUp(stored));
             }

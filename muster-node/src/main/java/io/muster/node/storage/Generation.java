@@ -43,7 +43,7 @@ public final class Generation {
     }
 
     /** Returns whether the term of a stored group is the first of a generation that none of its entries belongs to. */
-    static boolean hasEnded(Restored group) {
+    public static boolean hasEnded(Restored group) {
         long term = group.hardState().term();
         return term == firstTerm(term) && compare(term, group.terms().last().term()) > 0;
     }

@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import io.muster.log.FileDevice;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -71,6 +72,7 @@ class SupersededLogsTest {
                 "muster.limits.command-size", "1KiB",
                 "muster.snapshot.entries", "20",
                 "muster.compaction.retain-entries", "5",
+ "muster.history.retention", "1h",
                 "muster.groups.retired", withGroup ? "" : GROUP));
         if (voters > 1) {
             keys.put(
@@ -104,11 +106,18 @@ class SupersededLogsTest {
                 .read(Consistency.LINEARIZABLE, Cluster.TIMEOUT, journals.get(member)::lines);
     }
 
+    /** Returns whether a member has retained files. The successor has too few writes for a snapshot. */
+    private boolean hasHistory(int member) {
+        FileDevice files = new FileDevice(data(member));
+        return files.list("history").stream().anyMatch(name -> !name.endsWith(".tmp"));
+    }
+
     @Test
     void aMemberThatMissedTheRetirementJoinsTheSuccessorAndKeepsItsOldLog() {
         deploy(true, 0, 1, 2);
         List<String> old = write(0, "old", 70);
         assertEquals(old, read(2));
+        Await.until("it has a history", () -> hasHistory(2));
         deploy(false, 0, 1);
         deploy(true, 0, 1);
         List<String> fresh = write(0, "new", 3);
@@ -116,6 +125,7 @@ class SupersededLogsTest {
 
         start(2, data(2), true);
         assertEquals(fresh, read(2));
+        assertFalse(hasHistory(2), "the history of the retired group is left");
         deploy(true, 1, 2);
         assertEquals(fresh, read(2));
         assertFalse(Files.exists(data(2).resolve("superseded-2")));
