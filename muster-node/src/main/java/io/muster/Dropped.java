@@ -19,12 +19,16 @@ import java.lang.annotation.Target;
  * <p>There, {@code @Dropped("job mail")} states that the job has not moved between a write and its callers, although
  * it seems so.
  *
+ * <p>On a replicated bean or an entity, {@code @Dropped("group default")} gives up the state that it has in that group
+ * or shard group, so that it may start empty in another.
+ *
  * <p>On any bean it gives up the stored name of a consumer, schedule, job or other work that the build replaces, as in
  * {@code @Dropped("Billing.charge")}.
  *
  * <p>Without it, removing a field that holds values stops the rollout of a replicated bean. The services, and a cluster
  * without releases, discard the values with a warning. Such a cluster refuses a removal together with an addition,
- * because it may be a rename; see {@link Formerly}.
+ * because it may be a rename; see {@link Formerly}. A property of a type that is stored as JSON needs it in the
+ * services too.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

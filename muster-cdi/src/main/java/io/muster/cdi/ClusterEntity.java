@@ -23,7 +23,7 @@ public @interface ClusterEntity {
     /** {@return the stored name of the type; the simple class name by default} */
     String name() default "";
 
-    /** {@return the shard group, which must not change once entities have state or messages} */
+    /** {@return the shard group, whose change keeps a node unready once entities have state or messages} */
     String shardGroup() default "default";
 
     /** {@return how long an instance stays in memory without a call; may contain {@code ${key:default}}} */

@@ -46,6 +46,7 @@ public @interface Replicated {
 
     /**
      * The Raft group of the bean. Beans in a group share one log, and a write can change several of them atomically.
+     * The state stays in the group in which it was written, so a build that changes the group does not start.
      */
     @Nonbinding
     String group() default "default";

@@ -22,7 +22,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -107,15 +106,14 @@ record TypedCode(
         long reach = version == null
                 ? 0
                 : Fingerprint.then(ReleaseFingerprint.of(machine.getClass()), Fingerprint.of(version));
+        StoredTypes stored = StoredTypes.of(
+                state instanceof MachineState.ByFields saved ? saved.fields().places("the field ") : new TreeMap<>());
         return new CodeOutline(
-                StoredTypes.of(
-                        state instanceof MachineState.ByFields saved
-                                ? saved.fields().places("the field ")
-                                : new TreeMap<>()),
+                stored,
                 StoredTypes.of(calls),
                 StoredTypes.of(new TreeMap<>()),
                 new TreeMap<>(Map.of("", new CodeOutline.Operation(true, "", 0, reach, List.of(), List.of()))),
-                new TreeSet<>());
+                CodeOutline.derivedIn(stored));
     }
 
     @Override

@@ -71,7 +71,8 @@ public final class CodeSources {
         return sum;
     }
 
-    private static long ofClassFile(Class<?> type) {
+    /** Returns the hash of one class file, or 1 if it cannot be read. */
+    public static long ofClassFile(Class<?> type) {
         try {
             byte[] file = Classes.bytes(type);
             return file == null ? 1 : of(file) | 1;

@@ -13,8 +13,10 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the stored types that a reading build would decode with a different meaning. Two types of one family, such as
@@ -33,6 +35,7 @@ final class Misreadings {
     private final List<StoredType> written;
     private final List<StoredType> read;
     private final boolean alsoRefused;
+    private final @Nullable Map<Integer, Set<String>> dropped;
     private final Set<String> texts = new LinkedHashSet<>();
     private final Set<Pair> seen = new HashSet<>();
 
@@ -42,8 +45,17 @@ final class Misreadings {
     /** The positions of a written and a read type. {@code where} names the innermost member or place that has them. */
     private record Pair(String where, int from, int to) {}
 
-    /** Prepares a comparison. With {@code alsoRefused}, it also lists the types whose values fail to decode. */
-    Misreadings(List<StoredType> written, List<StoredType> read, boolean alsoRefused) {
+    /**
+     * Prepares a comparison. With {@code alsoRefused}, it also lists the types whose values fail to decode.
+     *
+     * @param dropped the names that each read class gives up, by its position; null to list no renamed members
+     */
+    Misreadings(
+            List<StoredType> written,
+            List<StoredType> read,
+            boolean alsoRefused,
+            @Nullable Map<Integer, Set<String>> dropped) {
+        this.dropped = dropped;
         this.alsoRefused = alsoRefused;
         this.written = written;
         this.read = read;
@@ -64,7 +76,36 @@ final class Misreadings {
                 texts.add(RemovedMembers.printable(pair.where) + " from " + RemovedMembers.printable(writer.name())
                         + " to " + RemovedMembers.printable(reader.name()));
             }
+            if (dropped != null && writer.kind() == StoredType.Kind.OBJECT && reader.kind() == writer.kind()) {
+                findRename(writer, reader, dropped.getOrDefault(pair.to, Set.of()));
+            }
         }
+    }
+
+    /** Lists a member that the reader has lost while it has gained another; see {@link RemovedMembers#check}. */
+    private void findRename(StoredType writer, StoredType reader, Set<String> givenUp) {
+        // A member with a former name is stored under that name.
+        Map<String, String> stored = new TreeMap<>();
+        writer.parts().forEach((accepted, part) -> {
+            if (!accepted.equals(part.name()) || !stored.containsKey(part.name())) {
+                stored.merge(part.name(), accepted, (first, next) -> isKnown(first, part, reader) ? first : next);
+            }
+        });
+        Set<StoredType.Part> gained = new LinkedHashSet<>(reader.parts().values());
+        stored.values().forEach(name -> gained.remove(reader.parts().get(name)));
+        for (String name : stored.values()) {
+            if (!gained.isEmpty() && !reader.parts().containsKey(name) && !givenUp.contains(name)) {
+                String old = RemovedMembers.printable(name);
+                texts.add(reader.name() + "." + old + " to "
+                        + gained.iterator().next().name() + " without @Formerly(\"" + old + "\") or @Dropped(\"" + old
+                        + "\")");
+            }
+        }
+    }
+
+    /** Returns whether a name is a former one of a written member, and the reader accepts it. */
+    private static boolean isKnown(String name, StoredType.Part written, StoredType reader) {
+        return !name.equals(written.name()) && reader.parts().containsKey(name);
     }
 
     private void add(String where, int from, int to) {

@@ -22,6 +22,7 @@ import io.muster.codec.shape.SumShape;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,19 @@ public final class StoredTypes {
     private final List<StoredType> types;
     private final SortedMap<String, List<Integer>> places;
 
-    private StoredTypes(List<StoredType> types, SortedMap<String, List<Integer>> places) {
+    /** The derived JSON properties. They are not encoded, so a decoded description has none. */
+    private final Set<String> derived;
+
+    /** The names that each class gives up, by its position. They are not encoded either. */
+    private final Map<Integer, Set<String>> dropped;
+
+    private StoredTypes(
+            List<StoredType> types,
+            SortedMap<String, List<Integer>> places,
+            Set<String> derived,
+            Map<Integer, Set<String>> dropped) {
+        this.dropped = Map.copyOf(dropped);
+        this.derived = Set.copyOf(derived);
         this.types = List.copyOf(types);
         this.places = places;
     }
@@ -60,7 +73,7 @@ public final class StoredTypes {
         places.forEach((place, codecs) -> positions.put(
                 place,
                 codecs.stream().map(codec -> builder.visit(codec.shape())).toList()));
-        return new StoredTypes(builder.types, positions);
+        return new StoredTypes(builder.types, positions, builder.derived, builder.dropped);
     }
 
     /**
@@ -70,16 +83,19 @@ public final class StoredTypes {
      * @return at most 20 texts such as {@code Order.due from LocalDateTime to Instant}
      */
     public List<String> misreadBy(StoredTypes reader) {
-        return compare(reader, false);
+        return compare(reader, new Misreadings(types, reader.types, false, null));
     }
 
-    /** Like {@link #misreadBy}, and also returns the parts whose values a reader would fail to decode. */
-    public List<String> unreadableBy(StoredTypes reader) {
-        return compare(reader, true);
+    /**
+     * Like {@link #misreadBy}, and also returns the parts whose values a reader would fail to decode.
+     *
+     * @param renames whether to list the members that the reader refuses because it seems to have renamed them
+     */
+    public List<String> unreadableBy(StoredTypes reader, boolean renames) {
+        return compare(reader, new Misreadings(types, reader.types, true, renames ? reader.dropped : null));
     }
 
-    private List<String> compare(StoredTypes reader, boolean alsoRefused) {
-        Misreadings found = new Misreadings(types, reader.types, alsoRefused);
+    private List<String> compare(StoredTypes reader, Misreadings found) {
         places.forEach((place, written) -> {
             List<Integer> read = reader.places.get(place);
             // Skip a changed number of arguments, because decoding rejects it.
@@ -95,6 +111,22 @@ public final class StoredTypes {
     /** Returns whether a field or a call of that name is stored. */
     public boolean has(String place) {
         return places.containsKey(place);
+    }
+
+    /** Returns the names of the fields or calls, in order. */
+    public List<String> places() {
+        return List.copyOf(places.keySet());
+    }
+
+    /** Returns the simple name of the first type of a place, or the empty string. */
+    public String typeOf(String place) {
+        List<Integer> positions = places.getOrDefault(place, List.of());
+        return positions.isEmpty() ? "" : types.get(positions.getFirst()).name();
+    }
+
+    /** Returns the JSON properties that these types write but do not read, such as {@code Order.total}. */
+    public Set<String> derivedProperties() {
+        return derived;
     }
 
     /** Returns the encoded description. Equal builds give equal bytes. */
@@ -154,7 +186,7 @@ public final class StoredTypes {
             places.put(in.string(), readPositions(in, count));
         }
         in.finish();
-        return new StoredTypes(types, places);
+        return new StoredTypes(types, places, Set.of(), Map.of());
     }
 
     private static List<Integer> readPositions(Unpacker in, int types) {
@@ -170,6 +202,8 @@ public final class StoredTypes {
         private final List<StoredType> types = new ArrayList<>();
         private final IdentityHashMap<Shape<?>, Integer> classes = new IdentityHashMap<>();
         private final Map<StoredType, Integer> others = new HashMap<>();
+        private final Set<String> derived = new HashSet<>();
+        private final Map<Integer, Set<String>> dropped = new HashMap<>();
 
         int visit(Shape<?> shape) {
             Integer known = classes.get(shape);
@@ -196,7 +230,10 @@ public final class StoredTypes {
                 case MapShape map -> add(StoredType.Kind.MAP, map.declared().getSimpleName(), map.key(), map.inner());
                 case Scalar<?> scalar -> add(StoredType.Kind.SCALAR, Scalars.nameOf(scalar));
                 case JsonLikeShape any -> add(StoredType.Kind.JSON, "Object");
-                case JsonShape json -> add(StoredType.Kind.JSON, "JSON");
+                case JsonShape json -> {
+                    derived.addAll(json.members().derivedProperties());
+                    yield add(StoredType.Kind.JSON, "JSON");
+                }
                 default -> add(StoredType.Kind.OPAQUE, "");
             };
         }
@@ -214,7 +251,9 @@ public final class StoredTypes {
             for (int i = 0; i < members.count(); i++) {
                 parts.put(members.member(i).names(), members.member(i).shape());
             }
-            return addClass(shape, StoredType.Kind.OBJECT, members.owner(), parts);
+            int position = addClass(shape, StoredType.Kind.OBJECT, members.owner(), parts);
+            dropped.put(position, members.dropped());
+            return position;
         }
 
         private int sealed(SumShape sum) {

@@ -57,6 +57,7 @@ public final class NodeCodes {
     public static final String RELEASES_NOT_IN_FORCE = "MUSTER-0613";
     public static final String RELEASE_COMMAND_REFUSED = "MUSTER-0614";
     public static final String LASTING_STANDBY = "MUSTER-0615";
+    public static final String STATE_MOVED = "MUSTER-0616";
     public static final String WRITES_NOT_CHECKED = "MUSTER-0620";
     public static final String REPLAYED_BY_CHANGED_CODE = "MUSTER-0621";
     public static final String VALUES_LEFT_OUT = "MUSTER-0622";

@@ -93,7 +93,8 @@ public final class StorageKeys {
     public static final ConfigKey<Optional<String>> CODEC_ACCEPT_LOSS = KEYS.text("muster.codec.accept-loss")
             .optional()
             .describe("Types of the services' values, as the error names them, that may lose elements when they are"
-                    + " read; or state fields, such as `Shop.tags,Shop.prices`, whose lost elements need no kept"
+                    + " read; JSON properties of those values that may be discarded;"
+                    + " or state fields, such as `Shop.tags,Shop.prices`, whose lost elements need no kept"
                     + " snapshot. Set it on all nodes.");
 
     public static final ConfigKey<Integer> BACKUP_COMPRESSION = KEYS.integer("muster.backup.compression", 0, 9)

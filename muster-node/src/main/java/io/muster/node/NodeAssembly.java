@@ -26,6 +26,7 @@ import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.NodeHost;
 import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.release.MovedState;
 import io.muster.node.release.OutlineFile;
 import io.muster.node.release.StoredDataCheck;
 import io.muster.node.request.NodeRequests;
@@ -92,6 +93,7 @@ public final class NodeAssembly {
     private final NodeWiring wiring;
     private final Map<String, Watches> watches = new LinkedHashMap<>();
     private boolean movedAside;
+    private @Nullable StagedBackup restoring;
 
     public NodeAssembly(
             MusterConfig config, Map<String, CommandHandler> handlers, long schema, NodeEnvironment environment) {
@@ -199,6 +201,7 @@ public final class NodeAssembly {
         RestoredCluster restored = new RestoredCluster(config, InitialVoters.named(config));
         ClusterId found = NodeStorage.cluster(config, environment, storageProvider);
         StagedBackup backup = StagedBackup.find(config, environment, storageProvider, groups);
+        restoring = backup;
         if (backup != null && !restored.restoreAtOnce(backup, found, this::survey, random)) {
             BootstrapHandshake policy =
                     new BootstrapHandshake(config.membership().votes(), environment);
@@ -348,11 +351,21 @@ public final class NodeAssembly {
         String unfit;
         try {
             StagedBackup.discardUnused(config);
-            new OrphanedGroups(storage, ids.values(), createsGroups())
-                    .settle(config.storage().retired(), ids.keySet());
             outlines = new OutlineFile(storage);
             boolean expendable = !movedAside && DevelopmentData.isExpendable(config, storageProvider);
-            String problem = new StoredDataCheck(config, storage, outlines, expendable).check(handlers, ids);
+            MovedState places = new MovedState(config, storage, outlines, handlers, ids);
+            if (restoring != null) {
+                places.onRestored(restoring.description());
+            }
+            String problem = places.check();
+            if (problem != null) {
+                places.forgetNewGroups();
+            } else {
+                new OrphanedGroups(storage, ids.values(), createsGroups())
+                        .settle(config.storage().retired(), ids.keySet());
+                metrics.telemetry().use(places.abandoned());
+                problem = new StoredDataCheck(config, storage, outlines, expendable).check(handlers, ids);
+            }
             if (problem != null && !expendable) {
                 throw new DeploymentRejectedException(List.of(problem));
             }

@@ -3,13 +3,16 @@ package io.muster.release;
 import io.muster.codec.Codecs;
 import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.type.Losses;
 import io.muster.spi.CommandHandler;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,12 @@ public record CodeOutline(
         SortedSet<String> dropped) {
     /** A dropped name that marks a build with a migration. Earlier versions ignore it. */
     public static final String MIGRATES = "!migrates";
+
+    /**
+     * The prefix of a dropped name that marks a JSON property which the build writes but does not read. Earlier
+     * versions ignore it.
+     */
+    private static final String DERIVED = "!derived ";
 
     private static final String NEW_NAME = ". Restore the type, and give the new one a new name";
 
@@ -125,6 +134,42 @@ public record CodeOutline(
     public boolean offers(String name) {
         return operations.containsKey(name)
                 || operations.values().stream().anyMatch(each -> each.formerly.contains(name));
+    }
+
+    /** Returns the beans or the state machine of the group by name, each with the names of its fields and methods. */
+    public SortedMap<String, List<String>> holders() {
+        SortedMap<String, List<String>> holders = new TreeMap<>();
+        if (operations.containsKey("")) {
+            String name = "the state machine of " + writes.typeOf("the command");
+            holders.put(name, List.of(name));
+            return holders;
+        }
+        Stream.concat(state.places().stream(), operations.keySet().stream()).forEach(member -> {
+            int dot = member.indexOf('.');
+            holders.computeIfAbsent(member.substring(0, Math.max(0, dot)), bean -> new ArrayList<>())
+                    .add(member.substring(dot + 1));
+        });
+        return holders;
+    }
+
+    /** Returns the groups that a bean names as {@code @Dropped("group NAME")}. An empty name means any bean. */
+    public Stream<String> groupsGivenUp(String bean) {
+        String marker = ".group ";
+        return dropped.stream()
+                .filter(name -> bean.isEmpty() ? name.contains(marker) : name.startsWith(bean + marker))
+                .map(name -> name.substring(name.indexOf(marker) + marker.length()));
+    }
+
+    /** Returns the dropped names that mark the derived JSON properties of a state. */
+    public static SortedSet<String> derivedIn(StoredTypes state) {
+        SortedSet<String> marks = new TreeSet<>();
+        state.derivedProperties().forEach(property -> marks.add(DERIVED + Losses.ofJson(property)));
+        return marks;
+    }
+
+    /** Returns whether a loss is that of a JSON property which this build does not read either. */
+    boolean derives(String loss) {
+        return dropped.contains(DERIVED + loss);
     }
 
     /** Returns why this build would misread the state of another, with the remedy, or null. */

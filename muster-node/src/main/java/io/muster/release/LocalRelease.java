@@ -15,6 +15,7 @@ public final class LocalRelease {
 
     private final ApplicationCode code;
     private final String text;
+    private volatile @Nullable CodeOutline active;
     private final LongSupplier nanoTime;
     private volatile long id;
 
@@ -69,6 +70,17 @@ public final class LocalRelease {
 
     private boolean hasSameFiles(long release, long fingerprint) {
         return release == idWith(fingerprint, code.content()) || release == idWith(fingerprint, code.formerContent());
+    }
+
+    /** Sets the outline of the active release while this node is on standby, or null if it is not known. */
+    public void onActive(@Nullable CodeOutline outline) {
+        active = outline;
+        code.onActive(outline);
+    }
+
+    /** Returns a trial of this release with only those losses that need an operator's consent, and lack it. */
+    public Trial unaccepted(Trial trial, ReleaseLedger ledger) {
+        return trial.withoutDerived(active).without(ledger.consents(id()));
     }
 
     /** Returns the text that the configuration adds to the fingerprint of the code. */

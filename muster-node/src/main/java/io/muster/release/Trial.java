@@ -47,6 +47,14 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
         return new Trial(index, failure, rest, nanos, pause);
     }
 
+    /** Returns this outcome without the JSON properties that the writer of the state does not read either. */
+    public Trial withoutDerived(@Nullable CodeOutline writer) {
+        List<String> rest = losses.stream()
+                .filter(loss -> writer == null || !writer.derives(loss))
+                .toList();
+        return new Trial(index, failure, rest, nanos, pause);
+    }
+
     private static boolean isNamed(String loss, List<String> problems) {
         Pattern name = Pattern.compile("(" + LOSS + "|, )" + Pattern.quote(shown(loss)) + "[,.] ");
         return problems.stream().anyMatch(name.asPredicate());

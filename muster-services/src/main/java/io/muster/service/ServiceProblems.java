@@ -2,6 +2,7 @@ package io.muster.service;
 
 import io.muster.MusterNode;
 import io.muster.service.backup.internal.BackupSchedule;
+import io.muster.service.entity.internal.EntityModule;
 import io.muster.service.internal.builds.Builds;
 import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.HeapKeeper;
@@ -38,6 +39,9 @@ record ServiceProblems(Services services, boolean schedulesBackups) {
         }
         return HeapKeeper.unready(services.node())
                 .or(() -> services.unwrap(Builds.class).unready())
+                .or(() -> services.runs(Service.ENTITIES)
+                        ? services.unwrap(EntityModule.class).unready()
+                        : Optional.empty())
                 .or(() ->
                         services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty());
     }

@@ -430,6 +430,9 @@ public final class Services implements AutoCloseable {
         if (type == WorkflowModule.class) {
             return type.cast(enabled(Service.WORKFLOWS));
         }
+        if (type == EntityModule.class) {
+            return type.cast(enabled(Service.ENTITIES));
+        }
         if (type == TaskModule.class) {
             return type.cast(enabled(Service.LOCKS));
         }

@@ -8,6 +8,7 @@ import io.muster.codec.type.TypeVariables;
 import io.muster.codec.type.UnsupportedTypes;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
@@ -16,6 +17,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +25,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +41,9 @@ public final class JsonMembers {
     private static final Pattern SEPARATORS = Pattern.compile("[-_. \\p{Cntrl}]");
     private static final Set<String> SUBTYPES = Set.of("JsonSubTypes", "JsonbTypeInfo");
 
+    private static final Pattern GETTER = Pattern.compile("^(get|is)(?=\\p{Lu})");
+    private static final int VERDICTS_MAX = 1000;
+
     private final Set<Class<?>> seen = new HashSet<>();
     private final Set<String> sensitive = new HashSet<>();
     private final Set<String> sets = new HashSet<>();
@@ -44,14 +52,24 @@ public final class JsonMembers {
     private final Set<String> dropped = new HashSet<>();
     private final Map<String, List<Field>> fieldsByName = new HashMap<>();
     private final Set<Class<?>> open = new HashSet<>();
+    /** The plain names of the properties that are written but not read. */
+    private final Set<String> derived = new HashSet<>();
+
+    /** The plain names for which a class has a field, a setter or a parameter. */
+    private final Set<String> assignable = new HashSet<>();
+
+    private final Map<Property, Boolean> verdicts = new ConcurrentHashMap<>();
     private final boolean isSet;
     private Class<?> owner = Object.class;
     private boolean usesJsonb;
+
+    private record Property(Class<?> type, String name) {}
 
     JsonMembers(Type type) {
         visit(type);
         isSet = isUnordered(TypeVariables.erasure(type));
         sets.removeAll(others);
+        derived.removeAll(assignable);
     }
 
     /**
@@ -126,6 +144,7 @@ public final class JsonMembers {
             if (!Modifier.isStatic(field.getModifiers()) && !field.isSynthetic()) {
                 for (String name : names(field)) {
                     plainNames.add(plain(name));
+                    (isReadOnly(field) ? derived : assignable).add(plain(name));
                     fieldsByName
                             .computeIfAbsent(plain(name), any -> new ArrayList<>())
                             .add(field);
@@ -137,10 +156,37 @@ public final class JsonMembers {
                 visit(field.getGenericType());
             }
         }
+        Stream.of(type.getDeclaredMethods()).forEach(this::visitMethod);
+        Stream.<Executable[]>of(type.getDeclaredConstructors(), type.getDeclaredMethods())
+                .flatMap(Stream::of)
+                .flatMap(code -> Stream.of(code.getParameters()))
+                .filter(parameter -> !isReadOnly(parameter))
+                .forEach(parameter -> assignable.add(plain(givenName(parameter))));
         visit(type.getGenericSuperclass());
         if (type.isSealed()) {
             Stream.of(type.getPermittedSubclasses()).forEach(this::visit);
         }
+    }
+
+    private void visitMethod(Method method) {
+        String given = givenName(method);
+        Matcher getter = GETTER.matcher(method.getName());
+        if (method.getParameterCount() > 0) {
+            assignable.add(plain(given.isEmpty() ? method.getName().replaceFirst("^set", "") : given));
+        } else if ((getter.find() || !given.isEmpty()) && !Modifier.isStatic(method.getModifiers())) {
+            // Jackson fills a collection or map through its getter.
+            boolean filled = !method.getDeclaringClass().isRecord()
+                    && !isReadOnly(method)
+                    && Stream.of(Collection.class, Map.class)
+                            .anyMatch(container -> container.isAssignableFrom(method.getReturnType()));
+            (filled ? assignable : derived).add(plain(given.isEmpty() ? getter.replaceFirst("") : given));
+        }
+    }
+
+    private static boolean isReadOnly(AnnotatedElement element) {
+        return Stream.of(element.getAnnotations())
+                .anyMatch(annotation -> attribute(annotation, "access") instanceof Enum<?> access
+                        && access.name().equals("READ_ONLY"));
     }
 
     private void visitAnnotation(Class<?> annotated, Annotation annotation) {
@@ -204,11 +250,30 @@ public final class JsonMembers {
         return List.copyOf(plainNames);
     }
 
-    /** Reports to {@link Losses} a property that the JSON library has ignored, unless {@code @Dropped} lists it. */
+    /** Returns the properties that are written but not read, such as those of a getter without a field. */
+    public List<String> derivedProperties() {
+        return derived.stream().map(name -> owner.getSimpleName() + "." + name).toList();
+    }
+
+    /** Returns whether the library reads a property of a class. The result of the costly {@code test} is kept. */
+    boolean reads(Class<?> type, String name, BooleanSupplier test) {
+        Property property = new Property(type, name);
+        Boolean verdict = verdicts.get(property);
+        if (verdict == null) {
+            verdict = test.getAsBoolean();
+            if (verdicts.size() >= VERDICTS_MAX) {
+                verdicts.clear();
+            }
+            verdicts.put(property, verdict);
+        }
+        return verdict;
+    }
+
+    /** Reports to {@link Losses} a property that the JSON library has ignored, unless it is dropped or derived. */
     void reportIgnored(String property) {
         String name = plain(property);
-        if (!dropped.contains(name)) {
-            Losses.add(owner.getSimpleName() + "." + name);
+        if (!derived.contains(name)) {
+            Losses.addProperty(owner.getSimpleName() + "." + name, dropped.contains(name));
         }
     }
 

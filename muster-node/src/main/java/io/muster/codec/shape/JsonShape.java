@@ -133,34 +133,9 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
         Object value = value(stored);
         Losses losses = Losses.current();
         if (losses != null && losses.inspectsJson()) {
-            reportIgnored(canonical(stored, false), canonical(tree(value), false));
+            IgnoredProperties.report(this, stored, value);
         }
         return value;
-    }
-
-    /** Reports the non-empty properties of a stored tree that the tree of its decoded value lacks. */
-    private void reportIgnored(@Nullable Object stored, @Nullable Object kept) {
-        if (stored instanceof Map<?, ?> before && kept instanceof Map<?, ?> after) {
-            before.forEach((name, value) -> {
-                if (after.containsKey(name)) {
-                    reportIgnored(value, after.get(name));
-                } else if (!isEmpty(value)) {
-                    members.reportIgnored(String.valueOf(name));
-                }
-            });
-        } else if (stored instanceof List<?> before && kept instanceof List<?> after) {
-            for (int i = 0; i < Math.min(before.size(), after.size()); i++) {
-                reportIgnored(before.get(i), after.get(i));
-            }
-        }
-    }
-
-    private static boolean isEmpty(@Nullable Object tree) {
-        return switch (tree) {
-            case null -> true;
-            case Number number -> number.doubleValue() == 0;
-            default -> List.of(false, "", List.of(), Map.of()).contains(tree);
-        };
     }
 
     @Override

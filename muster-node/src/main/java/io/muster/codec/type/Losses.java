@@ -19,6 +19,7 @@ public final class Losses implements AutoCloseable {
     private static final Logger LOG = System.getLogger("io.muster.codec");
     private static final int NAMES_MAX = 64;
     private static final String OF_BEAN = " of a deleted bean";
+    private static final String IN_JSON = " in JSON";
     private static final String ELEMENTS = "elements of ";
     private static final String BEFORE = " before @Migrate(";
     private static final String KEEP_ELEMENTS =
@@ -48,6 +49,8 @@ public final class Losses implements AutoCloseable {
     private Set<String> names = Set.of();
     // The members that had a value, and that @Dropped names.
     private Set<String> dropped = Set.of();
+    // The names of the losses that are JSON properties.
+    private Set<String> properties = Set.of();
     private boolean warns;
 
     private Losses(boolean acceptsRenames) {
@@ -61,10 +64,13 @@ public final class Losses implements AutoCloseable {
 
     /**
      * Starts to record, and lets decoding accept data that suggests a rename: it has a member that the class lacks, and
-     * lacks one that the class has. The caller must judge the recorded losses instead.
+     * lacks one that the class has. The caller must judge the recorded losses instead. They include the
+     * properties that a JSON library ignores, named by {@link #ofJson}.
      */
     public static Losses tolerate() {
-        return open(new Losses(true));
+        Losses losses = new Losses(true);
+        losses.inspectsJson = true;
+        return open(losses);
     }
 
     /**
@@ -123,6 +129,33 @@ public final class Losses implements AutoCloseable {
     /** Returns the name under which a field of a deleted bean is recorded. {@code field} is {@code Bean.field}. */
     public static String ofBean(String field) {
         return field + OF_BEAN;
+    }
+
+    /** Returns the name under which {@link #tolerate} records a JSON property, given as {@code Class.property}. */
+    public static String ofJson(String property) {
+        return property + IN_JSON;
+    }
+
+    /** Records a property that a JSON library has ignored. {@code isDropped} tells whether the class gives it up. */
+    public static void addProperty(String property, boolean isDropped) {
+        Losses losses = CURRENT.get();
+        if (losses == null) {
+            return;
+        }
+        if (losses.acceptsRenames && isDropped) {
+            losses.addDropped(property);
+        } else if (losses.acceptsRenames) {
+            add(ofJson(property));
+        } else if (!isDropped && losses.names.size() < NAMES_MAX) {
+            add(property);
+            losses.properties = losses.properties.isEmpty() ? new TreeSet<>() : losses.properties;
+            losses.properties.add(property);
+        }
+    }
+
+    /** Returns those {@link #names} that are JSON properties, unless {@code muster.codec.accept-loss} has them. */
+    public List<String> unacceptedProperties() {
+        return properties.stream().filter(name -> !ACCEPTED.contains(name)).toList();
     }
 
     /** Returns whether the current thread loads the state of another release; see {@link #tolerate}. */
@@ -185,6 +218,8 @@ public final class Losses implements AutoCloseable {
             if (loss.endsWith(OF_BEAN)) {
                 return "Keep the bean, annotate its new class with @Replicated(\""
                         + loss.substring(0, loss.lastIndexOf('.')) + "\")";
+            } else if (loss.endsWith(IN_JSON)) {
+                return "Keep its JSON name, as with @JsonProperty, name it in @Dropped";
             } else if (loss.startsWith(ELEMENTS)) {
                 return KEEP_ELEMENTS;
             } else if (loss.contains(BEFORE)) {

@@ -1,11 +1,11 @@
 package io.muster.node.history;
 
-import io.muster.node.storage.Generation;
 import io.muster.MusterConfig;
 import io.muster.codes.NodeCodes;
 import io.muster.config.StorageKeys;
 import io.muster.log.LogDevice;
 import io.muster.log.LogStore;
+import io.muster.node.storage.Generation;
 import io.muster.node.storage.LogMaintenance;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.telemetry.NodeLogger;

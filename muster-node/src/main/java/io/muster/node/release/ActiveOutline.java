@@ -58,7 +58,7 @@ final class ActiveOutline {
         if (asked != active) {
             asked = active;
             answers.clear();
-            group.state().release().code().onActive(null);
+            group.state().release().onActive(null);
         }
         if (view.runsActiveRelease() || own == null) {
             known = known.release == active ? known : new Known(active, null, null, null, null);
@@ -98,7 +98,7 @@ final class ActiveOutline {
     }
 
     private void compare(CodeOutline mine, long release, CodeOutline active) {
-        group.state().release().code().onActive(active);
+        group.state().release().onActive(active);
         known = new Known(
                 release,
                 active,

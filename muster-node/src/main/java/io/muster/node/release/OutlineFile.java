@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The entry with the negated number of a release holds its label in UTF-8, instead of an outline. The entry with
  * that number plus 2^48 holds the fingerprint of a release that has no label, and the process that
- * recorded it, as two int64. Earlier versions have also written an empty entry with that number plus 2^49.
+ * recorded it, as two int64. Earlier versions have also written an empty entry with that number plus 2^49. The entry
+ * 2^50 + 1 holds the name of the group in UTF-8.
  *
  * <p>A missing or damaged file counts as empty, and the earlier builds are then unknown.
  */
@@ -49,6 +50,7 @@ public final class OutlineFile {
     private static final int BYTES_MAX = 64 << 20;
     private static final int OUTLINES_MAX = 24;
     private static final long FINGERPRINT = 1L << 48;
+    private static final long GROUP_NAME = (1L << 50) + 1;
 
     private static final class Group {
         private final SequencedMap<Long, byte[]> outlines = new LinkedHashMap<>();
@@ -123,6 +125,18 @@ public final class OutlineFile {
         return label == null ? null : new String(label, StandardCharsets.UTF_8);
     }
 
+    /** Returns the name of a group of the application, or null if it is not recorded. */
+    @Nullable
+    String name(int group) {
+        byte[] name = get(group, GROUP_NAME);
+        return name == null ? null : new String(name, StandardCharsets.UTF_8);
+    }
+
+    /** Adds the name of a group, which is durable after the next {@link #save}. */
+    void putName(int group, String name) {
+        put(group, GROUP_NAME, name.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Returns the test of whether this node's build applies a named write as a release did. */
     public Predicate<String> appliesLike(int group, long release) {
         byte[] own = get(group, LAST_BUILD);
@@ -175,6 +189,7 @@ public final class OutlineFile {
         if (known.outlines.size() > OUTLINES_MAX) {
             known.outlines.keySet().stream()
                     .filter(each -> Math.abs(each) % FINGERPRINT != known.active && each != LAST_BUILD)
+                    .filter(each -> each != GROUP_NAME)
                     .findFirst()
                     .ifPresent(known.outlines::remove);
         }

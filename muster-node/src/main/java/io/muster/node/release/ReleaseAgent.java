@@ -386,7 +386,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         ReleaseLedger ledger = view.ledger();
         long stalled = group.now() - changedAt;
         Trial loaded = view.base();
-        Trial base = loaded == null ? null : loaded.without(ledger.consents(group.own()));
+        Trial base = loaded == null ? null : group.state().release().unaccepted(loaded, ledger);
         // Only a node that knows what was accepted may open a release that loses values.
         boolean defers = ledger.hasUnknownConsent(group.own())
                 && stalled <= Duration.ofMillis(pending.patienceMillis()).toNanos();

@@ -49,7 +49,7 @@ final class ReleasedGroup extends GroupAccess {
     String problemOf(Trial trial, ReleaseView view) {
         boolean defers = view.ledger().hasUnknownConsent(own())
                 && (!view.announced() || !activePeers().isEmpty());
-        return trial.without(view.ledger().consents(own())).problem(defers);
+        return state().release().unaccepted(trial, view.ledger()).problem(defers);
     }
 
     OutcomeFile outcomes() {

@@ -145,12 +145,17 @@ public final class StoredDataCheck {
         }
         try (SnapshotReader reader = storage.snapshots().read(id, mark.last()).orElseThrow()) {
             Trial trial = state.load(reader).releases().trial();
-            return trial == null ? null : trial.problem(false);
+            return trial == null ? null : trial.withoutDerived(writer(id)).problem(false);
         } catch (IllegalStateException e) {
             return e.getMessage();
         } finally {
             handler.load(new ByteArrayInputStream(initial.toByteArray()));
         }
+    }
+
+    private @Nullable CodeOutline writer(int id) {
+        byte[] encoded = outlines.get(id, outlines.active(id));
+        return encoded == null ? null : CodeOutline.decode(encoded);
     }
 
     private static @Nullable String unknownPart(

@@ -129,7 +129,7 @@ final class CheckedReplay {
     private List<String> unaccepted(@Nullable Trial loaded) {
         return loaded == null
                 ? List.of()
-                : loaded.without(ledger.consents(state.release().id())).losses();
+                : state.release().unaccepted(loaded, ledger).losses();
     }
 
     /**

@@ -49,7 +49,7 @@ public final class GroupIds {
     }
 
     /** Derives the numeric id of a group declared at startup from its name, so that all nodes compute the same id. */
-    static int idOf(String name) {
+    public static int idOf(String name) {
         if (name.equals(MusterNode.DEFAULT_GROUP)) {
             return DEFAULT;
         }

@@ -11,6 +11,7 @@ import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.spi.Telemetry;
 import io.muster.spi.Tracer;
+import io.muster.status.AbandonedGroups;
 import io.muster.status.CopyPause;
 import io.muster.status.LatencySource;
 import java.lang.System.Logger;
@@ -36,10 +37,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exporters and gauges are application code. Their first failure is logged, and none reaches the node's threads.
  */
-public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource, HeapBudget.Source, CopyPause.Source {
+public final class NodeTelemetry
+        implements Telemetry, KeySizes, LatencySource, HeapBudget.Source, CopyPause.Source, AbandonedGroups.Source {
     private volatile Function<String, Optional<IdempotencyKeys>> keys = group -> Optional.empty();
     private final CopyPause pause = new CopyPause();
     private volatile @Nullable HeapBudget heap;
+    private volatile AbandonedGroups abandoned = AbandonedGroups.NONE;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final int ADDED_MAX = 10_000;
@@ -363,5 +366,15 @@ public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource, 
     @Override
     public CopyPause copyPause() {
         return pause;
+    }
+
+    /** Sets the groups that the node has found at its start, and that its build lacks. */
+    public void use(AbandonedGroups groups) {
+        abandoned = groups;
+    }
+
+    @Override
+    public AbandonedGroups abandonedGroups() {
+        return abandoned;
     }
 }

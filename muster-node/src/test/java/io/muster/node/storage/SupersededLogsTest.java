@@ -1,6 +1,5 @@
 package io.muster.node.storage;
 
-import io.muster.log.FileDevice;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -10,6 +9,7 @@ import io.muster.Group;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.WriteOptions;
+import io.muster.log.FileDevice;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.Journal;
@@ -64,16 +64,26 @@ class SupersededLogsTest {
 
     private void start(int member, Path data, boolean withGroup) {
         Map<String, String> keys = new TreeMap<>(Map.of(
-                "muster.preset", "testing",
-                "muster.node.id", "n" + member,
-                "muster.node.port", ports.get(member).toString(),
-                "muster.data.dir", data.toString(),
-                "muster.log.segment-size", "64KiB",
-                "muster.limits.command-size", "1KiB",
-                "muster.snapshot.entries", "20",
-                "muster.compaction.retain-entries", "5",
- "muster.history.retention", "1h",
-                "muster.groups.retired", withGroup ? "" : GROUP));
+                "muster.preset",
+                "testing",
+                "muster.node.id",
+                "n" + member,
+                "muster.node.port",
+                ports.get(member).toString(),
+                "muster.data.dir",
+                data.toString(),
+                "muster.log.segment-size",
+                "64KiB",
+                "muster.limits.command-size",
+                "1KiB",
+                "muster.snapshot.entries",
+                "20",
+                "muster.compaction.retain-entries",
+                "5",
+                "muster.history.retention",
+                "1h",
+                "muster.groups.retired",
+                withGroup ? "" : GROUP));
         if (voters > 1) {
             keys.put(
                     "muster.peers",

@@ -152,6 +152,10 @@ class ChangedValuesTest {
         assertThrows(ServiceException.class, () -> retyped.put("b", parcel));
 
         pass(60);
+        reason = Probes.unready(nodes.get("n3")).orElse("");
+        assertTrue(reason.contains("cannot read 1 of the values"), reason);
+        first.clear();
+        pass(5);
         assertEquals(Optional.empty(), Probes.unready(nodes.get("n3")));
         retyped.put("b", parcel);
     }

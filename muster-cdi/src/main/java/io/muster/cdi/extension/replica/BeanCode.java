@@ -240,8 +240,9 @@ public final class BeanCode {
         if (beans.stream().anyMatch(bean -> !bean.migrations().isEmpty())) {
             dropped.add(CodeOutline.MIGRATES);
         }
-        return new CodeOutline(
-                StoredTypes.of(state), StoredTypes.of(writes), StoredTypes.of(reads), operations, dropped);
+        StoredTypes stored = StoredTypes.of(state);
+        dropped.addAll(CodeOutline.derivedIn(stored));
+        return new CodeOutline(stored, StoredTypes.of(writes), StoredTypes.of(reads), operations, dropped);
     }
 
     private static CodeOutline.Operation operation(BeanMethod method, long uses, long reach, List<String> formerly) {

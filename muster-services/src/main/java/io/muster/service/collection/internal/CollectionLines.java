@@ -5,6 +5,8 @@ import io.muster.codec.view.JsonLines;
 import io.muster.service.internal.Bytes;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Entries of one collection at one moment. It holds references to the rows, and decodes each when it is written. */
@@ -73,6 +75,27 @@ public final class CollectionLines implements JsonLines.Part {
     /** Returns the position of the next page, or 0 after the last. */
     public int next() {
         return next;
+    }
+
+    /** Returns a task for each key and value that decodes it, or none if this node lacks their classes. */
+    Stream<Runnable> decoders() {
+        return IntStream.range(0, size).boxed().flatMap(i -> {
+            Bytes value = layout == Layout.SET ? keys[i] : rows[i].value();
+            return switch (layout) {
+                case SET, POSITIONS, SINGLE -> decoder(valueCodec, value);
+                case PAIRS ->
+                    Stream.concat(decoder(keyCodec, MultimapView.keyOf(keys[i], value)), decoder(valueCodec, value));
+                case MAP, RANKED -> Stream.concat(decoder(keyCodec, keys[i]), decoder(valueCodec, value));
+            };
+        });
+    }
+
+    private static Stream<Runnable> decoder(@Nullable TypeCodec<?> codec, Bytes bytes) {
+        return codec == null
+                ? Stream.empty()
+                : Stream.of(() -> {
+                    var unused = codec.decodeStored(bytes.array());
+                });
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.SizeLimit;
 import io.muster.service.internal.TimerDriver;
+import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.spi.CommandHandler;
@@ -37,6 +38,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the group {@code muster-data} and implements {@link ReplicatedCollections} on it. */
@@ -127,7 +129,26 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     public void declare(String name, Type type) {
         CollectionTypes.Shape shape = types.shape(type);
         types.declare(name, () -> shape);
-        var unused = shape.check().of(name, shape.type());
+        tryOut(name, shape.check().of(name, shape.type()));
+    }
+
+    private void tryOut(String name, TypeCheck check) {
+        Running now = running;
+        StoredPlace place = check.place();
+        if (place != null && now != null && !now.group().onClient()) {
+            check.builds().tryOut(place, () -> decoders(name));
+        }
+    }
+
+    /** Captures the entries of a collection for decoding. Restrictions do not apply, as no caller gets a value. */
+    private Stream<Runnable> decoders(String name) {
+        ServiceGroup<DataCommand, DataReply> group = running().group();
+        Optional<CollectionLines> lines = group.group()
+                .read(Consistency.LINEARIZABLE, group.options().timeout(), () -> {
+                    var contents = new CollectionContents(state.table(), types, LogClock.now(group.host()), any -> {});
+                    return contents.info(name).map(contents::all);
+                });
+        return lines.map(CollectionLines::decoders).orElseGet(Stream::empty);
     }
 
     /** Runs a query on this node's replica, while no command is applied. */
@@ -204,8 +225,10 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     }
 
     private ReplicatedObject<?> view(String name, CollectionTypes.Shape shape) {
-        ReplicatedObject<?> view = shape.view().apply(access(name, shape));
+        DataAccess access = access(name, shape);
+        ReplicatedObject<?> view = shape.view().apply(access);
         types.declare(name, () -> shape);
+        tryOut(name, access.stored());
         if (!running().group().onClient()) {
             running().gauges().add(view);
         }

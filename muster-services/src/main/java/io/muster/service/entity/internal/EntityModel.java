@@ -187,6 +187,11 @@ public final class EntityModel {
                 .orElse(type.shardGroup());
     }
 
+    /** Returns whether the type has a persisted method, without which it stores nothing. */
+    boolean isPersistent() {
+        return byName.values().stream().anyMatch(each -> each.rpc().persisted());
+    }
+
     /** Returns the counter of this type's calls with an outcome. */
     LongAdder calls(String outcome, Telemetry telemetry) {
         return calls.computeIfAbsent(

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -176,7 +177,18 @@ public final class EntityModule implements ServiceModule, ProblemSource {
         tell.send(Objects.requireNonNull(service, "the entities have not started"), idempotencyKey);
     }
 
-    /** Does nothing, because the shard module has already ended the workers. */
+    /** Returns why a changed shard group keeps this node unready, or empty. */
+    public Optional<String> unready() {
+        EntityService started = service;
+        return started == null ? Optional.empty() : started.moved().unready();
+    }
+
+    /** Ends the search for moved entities. The shard module has already ended the workers. */
     @Override
-    public void stop() {}
+    public void stop() {
+        EntityService started = service;
+        if (started != null) {
+            started.moved().stop();
+        }
+    }
 }

@@ -49,10 +49,11 @@ final class EntityRegistry {
         return contexts;
     }
 
-    void register(EntityType<?> type) {
+    /** Adds a type. {@code first} receives its model before any caller can get it. */
+    void register(EntityType<?> type, Consumer<EntityModel> first) {
         List<Consumer<EntityTypeRegistered>> current;
         synchronized (this) {
-            add(type);
+            add(type, first);
             current = List.copyOf(listeners);
         }
         current.forEach(listener -> report(listener, type));
@@ -76,7 +77,7 @@ final class EntityRegistry {
         }
     }
 
-    private void add(EntityType<?> type) {
+    private void add(EntityType<?> type, Consumer<EntityModel> first) {
         List<String> problems = new ArrayList<>();
         EntityModel model =
                 new EntityModel(type, codecs, (code, where, what) -> problems.add(code + " " + where + ": " + what));
@@ -88,6 +89,7 @@ final class EntityRegistry {
             throw new DeploymentRejectedException(problems);
         }
         model.define(waiting.builds());
+        first.accept(model);
         models.put(type.name(), model);
     }
 
@@ -117,7 +119,12 @@ final class EntityRegistry {
     StoredPlace statePlace(String entityType, Class<?> type) {
         TypeCodec<Object> codec = stateCodec(type);
         return statePlaces.computeIfAbsent(
-                new StateClass(entityType, type), absent -> StoredPlace.of("the state of '" + entityType + "'", codec));
+                new StateClass(entityType, type), absent -> StoredPlace.of(stateOf(entityType), codec));
+    }
+
+    /** Returns the stored name of the place that holds the states of an entity type. */
+    static String stateOf(String entityType) {
+        return "the state of '" + entityType + "'";
     }
 
     private synchronized TypeCodec<Object> newStateCodec(Class<?> type) {

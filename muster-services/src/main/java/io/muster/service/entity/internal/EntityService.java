@@ -41,12 +41,18 @@ final class EntityService implements ClusterEntities {
     private final EntityRegistry registry;
     private final DirectClient direct;
     private final StoredClient stored;
+    private final MovedEntities moved;
 
     EntityService(PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards, EntityRegistry registry) {
         this.shards = shards;
         this.registry = registry;
         this.direct = new DirectClient(shards);
         this.stored = new StoredClient(shards);
+        this.moved = new MovedEntities(shards, registry.waiting().builds());
+    }
+
+    MovedEntities moved() {
+        return moved;
     }
 
     PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards() {
@@ -70,7 +76,10 @@ final class EntityService implements ClusterEntities {
     }
 
     ShardId locate(EntityModel model, String id) {
-        return shards.layout().locate(model.shardGroup(id), model.type().name(), id);
+        ShardId shard =
+                shards.layout().locate(model.shardGroup(id), model.type().name(), id);
+        moved.beforeCall(model, shard.group());
+        return shard;
     }
 
     /** Returns the caller's context to send with a call, or null if it has none. */
@@ -91,7 +100,7 @@ final class EntityService implements ClusterEntities {
 
     @Override
     public <T> Entities<T> register(EntityType<T> type) {
-        registry.register(new EntityOverrides(shards.node().config()).apply(type, shards.layout()));
+        registry.register(new EntityOverrides(shards.node().config()).apply(type, shards.layout()), moved::add);
         return of(type.name(), type.api());
     }
 

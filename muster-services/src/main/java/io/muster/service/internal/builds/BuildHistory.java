@@ -40,6 +40,15 @@ final class BuildHistory {
      */
     private static final int PLACES_PER_TYPE_MAX = 100;
 
+    /** The part of {@code WEIGHT_MAX} for notes. A new subject is added only if its later notes would fit too. */
+    private static final int NOTES_WEIGHT_MAX = 128 << 10;
+
+    /** The number of notes on one subject that remain when a note replaces the others. */
+    private static final int NOTES_KEPT = 4;
+
+    /** The note whose time is the first start of a version of Muster that checks the services' stored values. */
+    private static final Definition CHECKS = Definition.note("the checks of values", 0, List.of());
+
     private final Map<Definition, Long> firstSeen = new LinkedHashMap<>();
     private final Map<Long, Long> codeFirstSeen = new HashMap<>();
     private final Set<Definition> own = new LinkedHashSet<>();
@@ -59,6 +68,9 @@ final class BuildHistory {
     private Map<List<String>, Long> placesByTypes = Map.of();
     private long typesWeight;
 
+    /** The notes by name, from old to new. */
+    private Map<String, List<Definition>> notes = Map.of();
+
     /** The number of the latest {@link Definition#loss} of each field. */
     private Map<String, Integer> losses = Map.of();
 
@@ -77,7 +89,7 @@ final class BuildHistory {
             return false;
         }
         verdicts.clear();
-        merge(new Entries(List.of(new Entry(definition, started))));
+        merge(new Entries(List.of(new Entry(CHECKS, started), new Entry(definition, started))));
         return true;
     }
 
@@ -157,6 +169,7 @@ final class BuildHistory {
         }
         forgetOldest();
         indexTypes();
+        indexNotes();
         losses = firstSeen.keySet().stream()
                 .filter(Definition::isLoss)
                 .collect(Collectors.toMap(Definition::lostField, Definition::version, Math::max));
@@ -172,6 +185,74 @@ final class BuildHistory {
         typesByPlace = all.stream().collect(Collectors.groupingBy(Definition::name));
         placesByTypes = all.stream().collect(Collectors.groupingBy(Definition::members, Collectors.counting()));
         typesWeight = all.stream().mapToLong(Definition::weight).sum();
+    }
+
+    private void indexNotes() {
+        Map<String, Integer> latest = firstSeen.keySet().stream()
+                .filter(Definition::isNote)
+                .collect(Collectors.toMap(Definition::name, Definition::version, Math::max));
+        firstSeen
+                .keySet()
+                .removeIf(each -> each.isNote() && each.version() <= latest.getOrDefault(each.name(), 0) - NOTES_KEPT);
+        List<Definition> all = firstSeen.keySet().stream()
+                .filter(Definition::isNote)
+                .sorted(Comparator.comparingInt(Definition::version).thenComparing(byAge))
+                .toList();
+        notes = all.stream().collect(Collectors.groupingBy(Definition::name));
+    }
+
+    /** Returns the notes on a subject, from old to new. */
+    synchronized List<Definition> notes(String subject) {
+        return notes.getOrDefault(Definition.note(subject, 0, List.of()).name(), List.of());
+    }
+
+    /** Adds a note that is valid beside the others on its subject. */
+    synchronized void addNote(String subject, String fact, long started) {
+        add(new Entries(List.of(new Entry(Definition.note(subject, 0, List.of(fact)), started))));
+    }
+
+    /** Adds a note that follows the others on its subject, of which only the latest few are kept. */
+    synchronized void replaceNote(String subject, List<String> facts, long started) {
+        List<Definition> earlier = notes(subject);
+        Definition note = Definition.note(
+                subject, earlier.isEmpty() ? 1 : earlier.getLast().version() + 1, facts);
+        if (!earlier.isEmpty() || notes.size() < NOTES_WEIGHT_MAX / NOTES_KEPT / note.weight()) {
+            add(new Entries(List.of(new Entry(note, started))));
+        }
+    }
+
+    /** Returns whether a jar has run in the cluster before any version of Muster checked the services' values. */
+    synchronized boolean precedesChecks(long code) {
+        return codeFirstSeen.getOrDefault(code, Long.MAX_VALUE) < firstSeen.getOrDefault(CHECKS, Long.MIN_VALUE);
+    }
+
+    /** Returns the definitions that other builds have under a name. */
+    synchronized List<Definition> ofOtherBuilds(String name) {
+        return firstSeen.keySet().stream()
+                .filter(each -> each.name().equals(name) && !own.contains(each))
+                .toList();
+    }
+
+    /**
+     * Returns another build's class that has a JSON property, such as {@code Order.region}, as a requirement for nodes.
+     * It is empty if the loss of the property was accepted, or if the property was removed before values were checked.
+     */
+    synchronized Optional<Definition> lastWith(String property) {
+        return remembered("property " + property, () -> {
+            List<Definition> builds = firstSeen.keySet().stream()
+                    .filter(each -> each.name().equals(ownerOf(property)) && !isLossAccepted(property))
+                    .sorted(byAge.reversed())
+                    .toList();
+            for (Definition each : builds) {
+                if (!own.contains(each) && each.members().contains(memberOf(property))) {
+                    return Optional.of(each.in(0));
+                }
+                if (precedesChecks(each.code())) {
+                    break;
+                }
+            }
+            return Optional.empty();
+        });
     }
 
     /** Returns the records of all types that builds have written to the place that the record {@code place} names. */
@@ -196,7 +277,8 @@ final class BuildHistory {
             return;
         }
         // Stored values outlive the build that has written them, so the records about them are forgotten last.
-        Comparator<Definition> order = Comparator.comparing((Definition each) -> each.isStoredTypes() || each.isLoss())
+        Comparator<Definition> order = Comparator.comparing(
+                        (Definition each) -> each.isStoredTypes() || each.isLoss() || each.isNote())
                 .thenComparing(byAge);
         for (Definition oldest : firstSeen.keySet().stream().sorted(order).toList()) {
             if (excess > 0 && !own.contains(oldest)) {

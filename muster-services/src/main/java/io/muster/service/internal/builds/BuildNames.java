@@ -70,8 +70,9 @@ public record BuildNames(List<StoredName> declared, List<String> dropped, List<S
     }
 
     private static boolean mayReplace(StoredName name, StoredName old) {
-        boolean lostItsName =
-                name.derived() && name.source().where().equals(old.source().where());
+        // An entity's name is the only way to its state, so a change between two explicit names counts too.
+        boolean lostItsName = (name.derived() || name.kind() == StoredName.Kind.ENTITY)
+                && name.source().where().equals(old.source().where());
         return name.kind() == old.kind() && name.scope().equals(old.scope()) && (old.derived() || lostItsName);
     }
 

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +99,8 @@ public final class Builds {
             Driver driver,
             long since,
             AbandonedFields fields,
-            RetypedPlaces places) {}
+            RetypedPlaces places,
+            ValueTrial values) {}
 
     /** Loads the history, and starts to exchange it. Call this before any service starts. */
     public void start(MusterNode node) {
@@ -111,7 +113,8 @@ public final class Builds {
                 new Driver(node.host(), "muster-builds"),
                 since,
                 new AbandonedFields(node, history),
-                new RetypedPlaces(node, history));
+                new RetypedPlaces(node, history),
+                new ValueTrial(node, history, this::hasCaughtUp, since));
         nextCatchUp = node.host().nanoTime();
         synchronized (early) {
             started = now;
@@ -129,6 +132,7 @@ public final class Builds {
         });
         now.fields().serve();
         now.places().serve();
+        now.values().serve();
         now.driver().start(() -> spread(now));
     }
 
@@ -137,6 +141,7 @@ public final class Builds {
         Started now = started;
         if (now != null) {
             now.driver().stop();
+            now.values().stop();
             now.file().save(history);
         }
     }
@@ -178,10 +183,51 @@ public final class Builds {
         }
     }
 
-    /** Returns why a changed type keeps this node unready, or empty. */
+    /**
+     * Makes a member decode the values of a collection if its build is new, before the node is ready.
+     *
+     * @param decoders captures the keys and values, and returns a task for each that decodes it
+     */
+    public void tryOut(StoredPlace place, Supplier<Stream<Runnable>> decoders) {
+        Started now = started;
+        if (now != null) {
+            now.values().declare(place, decoders);
+        }
+    }
+
+    private boolean hasCaughtUp() {
+        Started now = started;
+        if (now != null) {
+            catchUp(now);
+        }
+        return caughtUp;
+    }
+
+    /** Adds a fact about stored data to the history, beside the others on its subject. */
+    public void addNote(String subject, String fact) {
+        Started now = started;
+        if (now != null) {
+            history.addNote(subject, fact, now.since());
+            now.driver().wake();
+        }
+    }
+
+    /** Returns the facts that {@link #addNote} has added on any node, as far as this node knows them. */
+    public List<String> notes(String subject) {
+        return history.notes(subject).stream()
+                .flatMap(note -> note.members().stream())
+                .toList();
+    }
+
+    /** Returns whether any build is known to have written to the place with a name. */
+    public boolean wasWritten(String place) {
+        return !history.writtenTypes(Definition.storedTypes(place, "")).isEmpty();
+    }
+
+    /** Returns why a changed class keeps this node unready, or empty. */
     public Optional<String> unready() {
         Started now = started;
-        return now == null ? Optional.empty() : now.places().unready();
+        return now == null ? Optional.empty() : now.places().unready().or(now.values()::unready);
     }
 
     /**
@@ -223,6 +269,7 @@ public final class Builds {
         }
         announce();
         beforeRead(place);
+        now.values().beforeWrite(place);
         now.places().wrote(place);
         long withdrawals = history.withdrawals();
         if (withdrawalsSent != withdrawals) {
@@ -348,9 +395,11 @@ public final class Builds {
             return decoder.get();
         }
         List<String> lost;
+        List<String> ignored;
         try (Losses losses = Losses.recordAlsoInJson()) {
             T value = decoder.get();
             lost = losses.names();
+            ignored = losses.unacceptedProperties();
             if (lost.isEmpty()) {
                 return value;
             }
@@ -367,6 +416,13 @@ public final class Builds {
         for (String member : lost) {
             if (!history.isLossAccepted(member)) {
                 refuseIfNewer(now, member, () -> history.newerWith(member));
+            }
+        }
+        for (String property : ignored) {
+            // A JSON library cannot tell a rename from a removal, so each must be declared.
+            Optional<Definition> reader = history.lastWith(property);
+            if (reader.isPresent()) {
+                throw Unreadable.ignored(reader.get(), property);
             }
         }
         // The lost fields were removed, or their loss was accepted. Decoding again outside Losses logs a warning about

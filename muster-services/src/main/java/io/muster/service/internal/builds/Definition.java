@@ -16,6 +16,7 @@ public record Definition(long code, String name, int version, List<String> membe
     private static final String STORED_TYPES = "types of ";
     private static final String TYPES_NEED = "types #";
     private static final String LOSS = "loss of ";
+    private static final String NOTE = "note on ";
 
     /** Returns the need for a version of a workflow or job. */
     public static Definition workflow(String name, int version) {
@@ -38,6 +39,15 @@ public record Definition(long code, String name, int version, List<String> membe
      */
     static Definition loss(String field, int number) {
         return new Definition(0, LOSS + field, number, List.of());
+    }
+
+    /** Returns a fact that a node has found out about stored data. A higher number marks a later note. */
+    static Definition note(String subject, int number, List<String> facts) {
+        return new Definition(0, NOTE + subject, number, facts);
+    }
+
+    boolean isNote() {
+        return code == 0 && name.startsWith(NOTE);
     }
 
     boolean isLoss() {

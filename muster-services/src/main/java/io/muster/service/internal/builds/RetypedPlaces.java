@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops a rollout at a starting node that cannot read what another member keeps writing, because a type has changed.
- * That node stays unready, and leaves the values to the others. A place that nobody writes to stops nothing, so its
- * type can change.
+ * Stops a rollout at a starting node that cannot read what another member keeps writing, because it has changed a type
+ * or renamed a member. That node stays unready, and leaves the values to the others. A place that no member writes to
+ * stops nothing here; {@link ValueTrial} reads the values that a collection already holds.
  *
  * <p>Only declared places count, because a build has one type for each of them. It may use several classes for the
  * state of an entity or for a signal. This class is thread-safe.
@@ -94,7 +94,8 @@ final class RetypedPlaces {
     private void compare(StoredPlace place) {
         for (Definition other : history.writtenTypes(place.definition())) {
             if (!harmless.contains(other) && !conflicts.containsKey(other) && !other.equals(place.definition())) {
-                place.unreadable(other)
+                // To an older build, a member that a newer one has dropped and replaced looks like a rename.
+                place.unreadable(other, history.newer().isEmpty())
                         .ifPresentOrElse(
                                 change -> conflicts.putIfAbsent(other, new Conflict(place.name(), change, null)),
                                 () -> harmless.add(other));

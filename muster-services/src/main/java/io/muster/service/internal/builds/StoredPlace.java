@@ -6,9 +6,11 @@ import io.muster.codec.msgpack.MalformedValueException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,11 @@ public final class StoredPlace {
     private final String name;
     private final StoredTypes types;
     private final String encoded;
+    private final List<TypeCodec<?>> codecs;
+
+    /** Shared with the other places of these types, because computing it reads class files. */
+    private final AtomicReference<@Nullable ValueCode> code;
+
     private volatile @Nullable Definition definition;
 
     /**
@@ -30,7 +37,14 @@ public final class StoredPlace {
 
     volatile long recordedAt = -1;
 
-    private StoredPlace(String name, StoredTypes types, String encoded) {
+    private StoredPlace(
+            String name,
+            StoredTypes types,
+            String encoded,
+            List<TypeCodec<?>> codecs,
+            AtomicReference<@Nullable ValueCode> code) {
+        this.codecs = codecs;
+        this.code = code;
         this.name = name;
         this.types = types;
         this.encoded = encoded;
@@ -44,7 +58,12 @@ public final class StoredPlace {
     public static StoredPlace of(String name, Map<String, List<TypeCodec<?>>> parts) {
         SortedMap<String, List<TypeCodec<?>>> sorted = new TreeMap<>(parts);
         StoredTypes types = StoredTypes.of(sorted);
-        return new StoredPlace(name, types, Base64.getEncoder().encodeToString(types.encode()));
+        return new StoredPlace(
+                name,
+                types,
+                Base64.getEncoder().encodeToString(types.encode()),
+                sorted.values().stream().flatMap(List::stream).toList(),
+                new AtomicReference<>());
     }
 
     /** Describes a place that holds values of one type. */
@@ -54,11 +73,15 @@ public final class StoredPlace {
 
     /** Returns another place with the same types. */
     public StoredPlace named(String other) {
-        return new StoredPlace(other, types, encoded);
+        return new StoredPlace(other, types, encoded, codecs, code);
     }
 
     String name() {
         return name;
+    }
+
+    ValueCode code() {
+        return Objects.requireNonNull(code.updateAndGet(known -> known != null ? known : ValueCode.of(codecs)));
     }
 
     /** Returns the entry of the history which says that the place holds values of these types. */
@@ -76,9 +99,9 @@ public final class StoredPlace {
         return firstChange(written, other -> other.misreadBy(types));
     }
 
-    /** Like {@link #misread}, but also returns a part that this node would fail to decode. */
-    Optional<String> unreadable(Definition written) {
-        return firstChange(written, other -> other.unreadableBy(types));
+    /** Like {@link #misread}, but also returns a part that fails to decode, and with {@code renames} a renamed one. */
+    Optional<String> unreadable(Definition written, boolean renames) {
+        return firstChange(written, other -> other.unreadableBy(types, renames));
     }
 
     private Optional<String> firstChange(Definition written, Function<StoredTypes, List<String>> changes) {

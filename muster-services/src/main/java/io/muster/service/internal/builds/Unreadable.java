@@ -39,6 +39,22 @@ public final class Unreadable extends ServiceException {
                         + ". Restore the type, or use a new name and convert the values");
     }
 
+    /** Returns the exception for a value with a JSON property that this build ignores, and another build reads. */
+    static Unreadable ignored(Definition need, String property) {
+        return new Unreadable(need, property, "a build that reads " + property, describeIgnored(property));
+    }
+
+    static String describeIgnored(String property) {
+        return "this build would lose the JSON property " + property + ". Keep its JSON name, as with @JsonProperty."
+                + " To discard it, name it in @Dropped, or set muster.codec.accept-loss=" + property;
+    }
+
+    /** Returns the exception for a write to a place whose {@link ValueTrial} this build has failed. */
+    static Unreadable failedTrial(StoredPlace place, String message) {
+        return new Unreadable(
+                place.definition().asTypesNeed(), place.name(), "a build that reads " + place.name(), message);
+    }
+
     /** Returns what a node must have to read the value. */
     public Definition need() {
         return need;

@@ -9,6 +9,7 @@ import io.muster.codes.ServiceCodes;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.entity.internal.EntityModule;
 import io.muster.service.internal.builds.Builds;
 import io.muster.service.internal.problems.HeapKeeper;
 import io.muster.status.ProbeRules;
@@ -42,6 +43,9 @@ public final class Probes {
     static Optional<String> unverified(Services services) {
         return HeapKeeper.unready(services.node())
                 .or(() -> services.unwrap(Builds.class).unready())
+                .or(() -> services.runs(Service.ENTITIES)
+                        ? services.unwrap(EntityModule.class).unready()
+                        : Optional.empty())
                 .or(() ->
                         services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty());
     }

@@ -158,6 +158,13 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
                 .read(shard, level, query, argument, node().config().calls().readTimeout());
     }
 
+    /** Like {@code read}, but also reads a shard whose group has not recorded its number of shards yet. */
+    public <A, T> @Nullable T readUnverified(
+            ShardId shard, Consistency level, ShardQuery<A, T> query, A argument, Duration limit) {
+        shards.awaitReplay(shard, options().timeout());
+        return shards.queries().read(shard, level, query, argument, limit);
+    }
+
     /** Waits until a query returns a value, wherever the shard is. Returns empty on timeout. */
     public <A, T> Optional<T> await(ShardId shard, ShardQuery<A, T> query, A argument, Duration limit)
             throws InterruptedException {

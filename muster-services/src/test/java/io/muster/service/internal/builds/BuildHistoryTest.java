@@ -94,7 +94,11 @@ class BuildHistoryTest {
         Map<String, String> keys = Map.of("muster.data.dir", directory.toString());
         BuildHistory restarted = new BuildHistory();
         new HistoryFile(MusterConfig.read(keys::get, keys.keySet()).orThrow()).load(restarted);
-        assertEquals(second.entries(), restarted.entries());
+        assertEquals(
+                second.entries().all().stream()
+                        .filter(entry -> !entry.definition().isNote())
+                        .toList(),
+                restarted.entries().all());
     }
 
     @Test

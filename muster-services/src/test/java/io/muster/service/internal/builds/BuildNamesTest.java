@@ -46,6 +46,13 @@ class BuildNamesTest {
     }
 
     @Test
+    void changingTheExplicitNameOfAnEntityIsARename() {
+        assertEquals(
+                List.of("one>two"),
+                renames(build(name(Kind.ENTITY, "", "one", "A")), build(name(Kind.ENTITY, "", "two", "A"))));
+    }
+
+    @Test
     void configurationMayExchangeTheTopicsOfConsumers() {
         assertEquals(
                 List.of(),

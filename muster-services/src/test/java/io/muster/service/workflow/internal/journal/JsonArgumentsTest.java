@@ -11,6 +11,7 @@ import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowRegistry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.spi.JsonBinding;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -31,10 +32,15 @@ class JsonArgumentsTest extends JournalFixture {
     @StoredAsJson
     public record Ranking(LinkedHashMap<String, Object> places) {}
 
-    /** The JSON library of this module's tests. It knows only rankings. */
+    /** The JSON library of this module's tests. It knows only rankings, and records of one long. */
     public static final class Binding implements JsonBinding {
         @Override
-        public String write(Object value, Type type) {
+        public String write(Object value, Type type) throws ReflectiveOperationException {
+            if (!(value instanceof Ranking)) {
+                RecordComponent only = value.getClass().getRecordComponents()[0];
+                return "{\"%s\":%s}"
+                        .formatted(only.getName(), only.getAccessor().invoke(value));
+            }
             return ((Ranking) value)
                     .places().entrySet().stream()
                             .map(place -> "\"%s\":\"%s\"".formatted(place.getKey(), place.getValue()))
@@ -42,8 +48,12 @@ class JsonArgumentsTest extends JournalFixture {
         }
 
         @Override
-        public Object read(String json, Type type) {
+        public Object read(String json, Type type) throws ReflectiveOperationException {
             Map<?, ?> tree = (Map<?, ?>) JsonText.parse(json, LinkedHashMap::new);
+            if (type instanceof Class<?> plain && plain != Ranking.class) {
+                Object only = tree.get(plain.getRecordComponents()[0].getName());
+                return plain.getConstructor(long.class).newInstance(only instanceof Number n ? n.longValue() : 0L);
+            }
             LinkedHashMap<String, Object> places = new LinkedHashMap<>();
             ((Map<?, ?>) tree.get("places")).forEach((name, place) -> places.put((String) name, place));
             return new Ranking(places);
