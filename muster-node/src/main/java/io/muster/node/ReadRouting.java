@@ -50,7 +50,9 @@ final class ReadRouting {
             StandbyReads onStandby = standby == null ? null : new StandbyReads(standby, node::hasEnded);
             BoundedReads bounded = new BoundedReads(
                     others, agent::readers, node.ports().config().limits().queue());
-            local.handle().reads().routeWith(new TurnReads(local.state(), bounded, others, onStandby));
+            local.handle()
+                    .reads()
+                    .routeWith(new TurnReads(local.state(), bounded, others, remote::answering, onStandby));
         });
         if (!readable.isEmpty()) {
             serve(node, releases, new ReplicaReads(node.host(), node.ports().config(), readable, node.loop()), turns);

@@ -6,6 +6,7 @@ import io.muster.codec.view.StateObject;
 import io.muster.inspect.History;
 import io.muster.inspect.Inspectable;
 import io.muster.inspect.ReplicaAccess;
+import io.muster.node.client.ReplicaQuery;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.BoundedDigest;
@@ -56,7 +57,7 @@ final class LocalReplicas implements ReplicaAccess {
     public <T> T read(String name, Consistency level, Duration timeout, BiFunction<List<StateObject>, Long, T> query) {
         LocalGroup group = parts.table().require(name);
         ReplicaInspection.requireState(group);
-        return group.handle().read(level, timeout, () -> {
+        return group.handle().read(level, timeout, (ReplicaQuery<T>) () -> {
             // Check again, because the group may have switched releases during the wait.
             ReplicaInspection.requireState(group);
             return query.apply(objects(group), group.state().applied());

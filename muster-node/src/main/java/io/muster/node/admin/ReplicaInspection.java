@@ -10,6 +10,7 @@ import io.muster.log.LogStore;
 import io.muster.node.backup.BackupCall;
 import io.muster.node.call.LockedSection;
 import io.muster.node.call.LoopRequest;
+import io.muster.node.client.ReplicaQuery;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.Entry;
@@ -163,13 +164,14 @@ final class ReplicaInspection {
     Administration.StateExcerpt state(String prefix, int limit) {
         checkLimit(limit);
         requireState(group);
-        return group.handle().read(Consistency.LOCAL, call.remaining(), () -> {
-            String json = group.state().handler().showState(prefix, limit);
-            if (json == null) {
-                throw unshown(group, "it is not kept in fields that Muster saves. Query it in the application");
-            }
-            return new Administration.StateExcerpt(group.state().applied(), json);
-        });
+        return group.handle()
+                .read(Consistency.LOCAL, call.remaining(), (ReplicaQuery<Administration.StateExcerpt>) () -> {
+                    String json = group.state().handler().showState(prefix, limit);
+                    if (json == null) {
+                        throw unshown(group, "it is not kept in fields that Muster saves. Query it in the application");
+                    }
+                    return new Administration.StateExcerpt(group.state().applied(), json);
+                });
     }
 
     /** Refuses to show the state of a group that this node does not apply. */

@@ -202,6 +202,10 @@ public final class GroupReads {
         }
 
         T answer() {
+            MusterException deferred = state.refusalInDispute(null);
+            if (deferred != null && !(level == Consistency.LOCAL && query instanceof ReplicaQuery)) {
+                throw deferred;
+            }
             return state.read(query, deadline - environment.nanoTime(), level == Consistency.LOCAL);
         }
 
@@ -394,7 +398,10 @@ public final class GroupReads {
             CompletableFuture<T> result = new CompletableFuture<>();
             ReadRouter remote = router;
             // Reads that wait for the end of a turn must leave space for other calls.
-            if (remote != null && (remote.isAlwaysRemote() || (admission.isHalfFull() && remote.isRemote()))) {
+            if (remote != null
+                    && (remote.isAlwaysRemote()
+                            || state.defersTo() != 0
+                            || (admission.isHalfFull() && remote.isRemote()))) {
                 remote.async(() -> read(options, seen, query), result);
             } else {
                 start(reading, result);

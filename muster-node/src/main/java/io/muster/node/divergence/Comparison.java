@@ -22,6 +22,10 @@ public sealed class Comparison permits DivergenceDetector {
         return false;
     }
 
+    public long defersTo() {
+        return 0;
+    }
+
     public @Nullable String difference() {
         return null;
     }

@@ -87,6 +87,7 @@ public final class ComparisonRounds {
     private Participation participation = Participation.REGULAR;
     // Whether no other replica could serve in this one's place.
     private boolean irreplaceable;
+    private List<Long> lastPartners = List.of();
     private int transfers;
     private long successor;
 
@@ -145,6 +146,11 @@ public final class ComparisonRounds {
         return participation;
     }
 
+    /** Returns the keys of the replicas that could take part in a round at the last step. */
+    synchronized List<Long> partners() {
+        return lastPartners;
+    }
+
     synchronized boolean isIrreplaceable() {
         return irreplaceable;
     }
@@ -166,6 +172,7 @@ public final class ComparisonRounds {
         List<Long> successors = replicas.successors.stream()
                 .filter(key -> partners.contains(key) && !facts.distrusted.contains(key))
                 .toList();
+        lastPartners = partners;
         irreplaceable = partners.size() < 2 || (replicas.leads && successors.isEmpty());
         if (!replicas.leads) {
             participation = participation.asFollower();

@@ -163,7 +163,8 @@ final class Dispute {
         return 2 * voters.stream().filter(test::test).count() > voters.size();
     }
 
-    private boolean takesSide(long key) {
+    /** Returns whether a peer is known to agree with the disputed state, or to differ from it. */
+    boolean takesSide(long key) {
         return differs(key) || (isOpen() && agrees(key, builds.disputedAt()));
     }
 

@@ -49,6 +49,7 @@ public final class DivergenceDetector extends Comparison {
     private final long build;
     private final Rollout rollout;
     private final Dispute dispute;
+    private final AnsweringReplica answering;
     private final CheckpointExchange exchange;
     private final ReplayCheck replay;
     private final Majorities majorities;
@@ -57,7 +58,7 @@ public final class DivergenceDetector extends Comparison {
     private final List<CheckpointHistory.Own> unpublished = new ArrayList<>();
 
     private Payload encodedMembers = Payload.EMPTY;
-    private Membership members = Membership.NONE;
+    private volatile Membership members = Membership.NONE;
 
     private long lastTicked;
     private boolean atMarker;
@@ -76,6 +77,7 @@ public final class DivergenceDetector extends Comparison {
         this.build = context.builds().build();
         this.rollout = new Rollout(context.builds(), state, self);
         this.dispute = new Dispute(context.builds(), state, rollout, self);
+        this.answering = new AnsweringReplica(context.builds());
         this.exchange = new CheckpointExchange(context, history, rollout, dispute, self, release);
         this.replay = new ReplayCheck(context, history);
         this.majorities = new Majorities(dispute, this::members);
@@ -96,7 +98,44 @@ public final class DivergenceDetector extends Comparison {
         if (wanted != null && !wanted.isStalled()) {
             return text + ". This node is taking the state of " + donorOf(wanted);
         }
-        return isDisputed() ? text + ". " + remedy(context.group()) : text;
+        long key = answeringKey();
+        String answers = key == 0 ? "" : "Only node " + nameOf(members, key) + " answers calls. ";
+        return isDisputed() ? text + ". " + answers + remedy(context.group()) : text;
+    }
+
+    /** Returns the key of the replica that answers during the dispute, or 0. Thread-safe. */
+    private long answeringKey() {
+        PeerMessage.Answering recorded = context.builds().answering();
+        return recorded == null || !repairs() ? 0 : recorded.key();
+    }
+
+    /** Returns the key of another replica that answers in place of this one during a dispute, or 0. Thread-safe. */
+    @Override
+    public long defersTo() {
+        long key = answeringKey();
+        return key == self ? 0 : key;
+    }
+
+    private boolean chooseAnswering() {
+        if (!isDisputed()) {
+            return false;
+        }
+        // Large states are compared while leadership moves on, and the next turn may still find a majority.
+        boolean compared = !takesTurns || rounds.partners().stream().allMatch(dispute::takesSide);
+        return answering.choose(term, leads() && compared ? self : 0, context.now());
+    }
+
+    private void announceAnswering() {
+        PeerMessage.Answering recorded = context.builds().answering();
+        if (recorded != null && repairs()) {
+            sendToPeers(recorded);
+        }
+    }
+
+    private void sendToPeers(PeerMessage message) {
+        members().members().stream()
+                .filter(member -> member.key() != self)
+                .forEach(member -> context.send(member.key(), message));
     }
 
     /** Returns what an operator must do about a dispute. */
@@ -147,11 +186,16 @@ public final class DivergenceDetector extends Comparison {
 
     /**
      * Returns whether this replica must not serve reads, because it differs from the majority or, after a rollout, from
-     * the leader. Thread-safe.
+     * the replica that answers. Thread-safe.
      */
     @Override
     public boolean isQuarantined() {
-        return repair != null || (difference != null && repairs() && rollout.contradicts(context.leader()));
+        return repair != null || (difference != null && repairs() && rollout.contradicts(this::reference));
+    }
+
+    private long reference() {
+        long key = answeringKey();
+        return key == 0 ? context.leader().getAsLong() : key;
     }
 
     /** Returns the check of commands that are replayed by changed code. */
@@ -220,9 +264,7 @@ public final class DivergenceDetector extends Comparison {
 
     /** Sends the notice of a round. */
     public void announce(boolean urgent) {
-        members().members().stream()
-                .filter(member -> member.key() != self)
-                .forEach(member -> context.send(member.key(), new PeerMessage.Notice(urgent)));
+        sendToPeers(new PeerMessage.Notice(urgent));
         onMessage(self, new PeerMessage.Notice(urgent).encode());
     }
 
@@ -284,6 +326,7 @@ public final class DivergenceDetector extends Comparison {
         rollout.forgetStates();
         replay.onRestored();
         dispute.forget();
+        answering.forgetHeard();
         unpublished.clear();
         difference = null;
     }
@@ -317,6 +360,7 @@ public final class DivergenceDetector extends Comparison {
         CheckpointHistory.Own latest = history.latest();
         if (latest != null && repair == null && state.isComparable()) {
             exchange.send(peer, latest.checkpoint());
+            announceAnswering();
         }
     }
 
@@ -332,6 +376,7 @@ public final class DivergenceDetector extends Comparison {
                 updateRounds();
                 state.hashing(takesTurns && !leads());
             }
+            case PeerMessage.Answering theirs -> answering.onHeard(theirs, context.now());
             case null, default -> LOG.log(Level.DEBUG, "ignored an unknown divergence message");
         }
     }
@@ -355,6 +400,8 @@ public final class DivergenceDetector extends Comparison {
             return;
         }
         recordRelease();
+        chooseAnswering();
+        announceAnswering();
         if (rollout.update(members())) {
             history.hurry();
         }
@@ -400,6 +447,7 @@ public final class DivergenceDetector extends Comparison {
      */
     public void repairFrom(List<Long> donors, boolean chosen) {
         dispute.open();
+        answering.onRejected(donors.getFirst());
         // Request a digest, because the peers warn until they see an equal one, and an idle peer does not ask.
         history.requestDigest();
         repair = new Repair(donors, chosen);
@@ -472,6 +520,9 @@ public final class DivergenceDetector extends Comparison {
         if (repairs()) {
             dispute.judge(members(), takesTurns);
         }
+        if (chooseAnswering()) {
+            announceAnswering();
+        }
         if (!exchange.agreeingWith(own.checkpoint()).isEmpty()) {
             rounds.onCleared(own.checkpoint().index(), context.now());
         }
@@ -516,10 +567,11 @@ public final class DivergenceDetector extends Comparison {
     }
 
     private List<String> names(Collection<Long> keys) {
-        return keys.stream()
-                .map(members()::member)
-                .map(member -> member == null ? "?" : MemberInfo.of(member).id())
-                .sorted()
-                .toList();
+        return keys.stream().map(key -> nameOf(members(), key)).sorted().toList();
+    }
+
+    private static String nameOf(Membership all, long key) {
+        Membership.Member member = all.member(key);
+        return member == null ? "?" : MemberInfo.of(member).id();
     }
 }

@@ -41,6 +41,17 @@ public sealed interface PeerMessage {
     /** The announcement that the next {@link Marker} belongs to a round; see {@link ComparisonRounds}. */
     record Notice(boolean urgent) implements PeerMessage {}
 
+    /**
+     * The sender's record of the replica that answers during a dispute; see {@link AnsweringReplica}.
+     *
+     * @param term the term in which it was chosen
+     */
+    record Answering(long term, long key) implements PeerMessage {
+        boolean precedes(Answering other) {
+            return term != other.term ? term < other.term : key < other.key;
+        }
+    }
+
     default Payload encode() {
         Packer out = new Packer(64);
         switch (this) {
@@ -63,6 +74,10 @@ public sealed interface PeerMessage {
                     out.integer(Objects.requireNonNull(each.portable()));
                     writes.forEach(out::string);
                 }
+            }
+            case Answering(long term, long key) -> {
+                write(out, 5, term, key);
+                out.binary(new byte[0]);
             }
             case Notice notice -> {
                 write(out, 4, notice.urgent ? 1 : 0);
@@ -91,6 +106,7 @@ public sealed interface PeerMessage {
                 case 1 -> report(in);
 
                 case 4 -> new Notice(in.integer() != 0);
+                case 5 -> new Answering(in.integer(), in.integer());
                 default -> null;
             };
         } catch (MalformedValueException e) {

@@ -39,6 +39,7 @@ public final class ReplicaBuilds {
     private volatile boolean unsettled;
     private volatile boolean released;
     private volatile long disputedAt;
+    private volatile PeerMessage.@Nullable Answering answering;
     private volatile long startSnapshot;
 
     ReplicaBuilds(Runnable save) {
@@ -123,8 +124,19 @@ public final class ReplicaBuilds {
     void disputedAt(long index) {
         if (disputedAt != index) {
             disputedAt = index;
+            answering = index == 0 ? null : answering;
             save.run();
         }
+    }
+
+    /** Returns the record of the replica that answers during the dispute, or null. */
+    PeerMessage.@Nullable Answering answering() {
+        return answering;
+    }
+
+    void answering(PeerMessage.Answering replica) {
+        answering = replica;
+        save.run();
     }
 
     /** Returns the index up to which a snapshot that this process restores may hold the disputed state. */
@@ -157,6 +169,12 @@ public final class ReplicaBuilds {
         if (disputedAt != 0) {
             out.nil();
             out.integer(disputedAt);
+            PeerMessage.Answering replica = answering;
+            if (replica != null) {
+                out.nil();
+                out.integer(replica.term());
+                out.integer(replica.key());
+            }
         }
     }
 
@@ -179,8 +197,9 @@ public final class ReplicaBuilds {
             runs.add(run(in));
         }
         stop = in.bool() ? run(in) : null;
-        // A nil marks the optional disputedAt. It cannot be mistaken for the next group's id, which is never nil.
+        // A nil marks each optional part. It cannot be mistaken for the next group's id, which is never nil.
         disputedAt = in.remaining() > 0 && in.nil() ? in.integer() : 0;
+        answering = in.remaining() > 0 && in.nil() ? new PeerMessage.Answering(in.integer(), in.integer()) : null;
         return this;
     }
 

@@ -42,7 +42,7 @@
  *
  * <p>Each replica judges only its own state. A <em>trusted</em> state may be copied, once {@code CopyGate} has seen its
  * comparison. A <em>disputed</em> state is neither copied nor replaced ({@code Dispute}). An <em>outvoted</em> state is
- * replaced ({@code Majorities}).
+ * replaced ({@code Majorities}). Of the replicas in dispute, only one answers calls ({@code AnsweringReplica}).
  *
  * <p>Only voters that apply the writes count, so learners, witnesses and standbys do not. A voter that goes on standby
  * during a dispute still counts, because its state may be the right one. A sole voter's state always wins. The log

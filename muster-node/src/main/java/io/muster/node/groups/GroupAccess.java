@@ -129,6 +129,12 @@ public class GroupAccess {
         return names(serving.isEmpty() ? peers(each -> !each.isStandby()) : serving);
     }
 
+    /** Returns the id of the replica that answers in place of this one during a dispute, if it is reachable. */
+    public List<String> answering() {
+        long key = state().defersTo();
+        return names(peers(each -> !each.isStandby()).contains(key) ? List.of(key) : List.of());
+    }
+
     /** Runs a task on the event loop. Returns false if the loop's queue is full, which drops the task. */
     public boolean onLoop(Runnable task) {
         return access.loop().requests().offer(new LoopRequest.Run(task));

@@ -52,6 +52,7 @@ public record GroupContext(
                                 () -> state.term() >= term.getAsLong()))
                 .caughtUpWhen(() -> state.term() >= term.getAsLong())
                 .keepingEventsWhen(() -> state.state().keepsEvents())
+                .deferringWith(state::refusalInDispute)
                 .rollingOutWhen(() -> {
                     DivergenceDetector detector = state.detector();
                     return detector != null && detector.isRollingOut();

@@ -21,7 +21,8 @@ import java.util.function.Supplier;
  * leader that does not serve the group transfers leadership to a member that does.
  *
  * <p>The message is a reply with {@link #TOKEN}. It holds the names of the standing's kind and verdict, the exact kind,
- * whether the member cannot catch up, and its release. Old clients read only the first two, and know {@code BLOCKED}
+ * whether the member cannot catch up, its release, and whether the exact kind is {@code DEFERRING}, which the previous
+ * release knows as {@code SERVING}. Old clients read only the first two, and know {@code BLOCKED}
  * and {@code STALLED} as {@code STOPPED}. A healthy group sends no such messages.
  */
 @ConfinedTo("loop")
@@ -118,14 +119,17 @@ final class StandingExchange {
     private void send(long peer) {
         if (peer != group.node().self()) {
             Packer out = new Packer();
-            out.string((sent.waitsWithGroup() ? ReplicaStanding.Kind.STOPPED : sent.kind()).name());
+            boolean defers = sent.kind() == ReplicaStanding.Kind.DEFERRING;
+            ReplicaStanding.Kind kind = defers ? ReplicaStanding.Kind.SERVING : sent.kind();
+            out.string((sent.waitsWithGroup() ? ReplicaStanding.Kind.STOPPED : kind).name());
             out.string(sent.verdict().name());
-            out.string(sent.kind().name());
+            out.string(kind.name());
             out.bool(behind);
             out.integer(
                     group.state() instanceof ReleasedState released
                             ? released.release().id()
                             : 0);
+            out.bool(defers);
             group.node()
                     .send(
                             peer,
@@ -138,12 +142,13 @@ final class StandingExchange {
             Unpacker in = new Unpacker(report.toArray());
             String kind = in.string();
             ReplicaStanding.Verdict verdict = ReplicaStanding.Verdict.valueOf(in.string());
-            ReplicaStanding theirs =
-                    new ReplicaStanding(ReplicaStanding.Kind.valueOf(in.remaining() > 0 ? in.string() : kind), verdict);
-            long now = group.environment().nanoTime();
-            group.state().peers().record(peer, theirs, now);
+            ReplicaStanding.Kind exact = ReplicaStanding.Kind.valueOf(in.remaining() > 0 ? in.string() : kind);
             boolean lags = in.remaining() > 0 && in.bool();
-            group.state().peers().recordBehind(peer, lags, in.remaining() > 0 ? in.integer() : 0, now);
+            long release = in.remaining() > 0 ? in.integer() : 0;
+            exact = in.remaining() > 0 && in.bool() ? ReplicaStanding.Kind.DEFERRING : exact;
+            long now = group.environment().nanoTime();
+            group.state().peers().record(peer, new ReplicaStanding(exact, verdict), now);
+            group.state().peers().recordBehind(peer, lags, release, now);
         } catch (MalformedValueException | IllegalArgumentException e) {
             System.getLogger(NodeLogger.NAME).log(Level.DEBUG, "ignored an unreadable standing", e);
         }

@@ -46,9 +46,10 @@ public final class Comparisons {
         List<Long> successors = partners.stream()
                 .filter(group.local().status().membership().electorate().voters()::contains)
                 .filter(group.node().peerAdmission().peerRegistry()::mayLead)
+                .filter(key -> group.standingOf(key).kind() != ReplicaStanding.Kind.DEFERRING)
                 .sorted(Comparator.comparing(key -> key - group.node().self(), Long::compareUnsigned))
                 .toList();
-        boolean saving = !group.state().standing().serves()
+        boolean saving = group.state().turn().isAway()
                 || !group.peers(each -> each.kind() == ReplicaStanding.Kind.SAVING)
                         .isEmpty();
         boolean repairing = !group.peers(ReplicaStanding::differs).isEmpty();

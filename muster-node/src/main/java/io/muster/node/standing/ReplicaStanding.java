@@ -24,6 +24,8 @@ public record ReplicaStanding(Kind kind, Verdict verdict) {
         /** It serves, but its disk is much slower than that of another member. */
         SLOW("has a slow disk"),
         SAVING("is saving or hashing its state"),
+        /** The state is in dispute, and another replica answers the calls. */
+        DEFERRING("leaves its calls to another replica"),
         /** The application's code has been running one write for a second or more. */
         BLOCKED("is running a slow write"),
         /** Nothing is committed, because other members wait for a state and this member's is in dispute. */
@@ -58,9 +60,9 @@ public record ReplicaStanding(Kind kind, Verdict verdict) {
         return kind == Kind.SERVING;
     }
 
-    /** Returns whether the member answers calls, either now or once it has finished writing its snapshot. */
+    /** Returns whether the member applies the writes, either now or once it has finished writing its snapshot. */
     public boolean isAvailable() {
-        return serves() || kind == Kind.SAVING;
+        return serves() || kind == Kind.SAVING || kind == Kind.DEFERRING;
     }
 
     public boolean isDisputed() {
@@ -88,8 +90,8 @@ public record ReplicaStanding(Kind kind, Verdict verdict) {
 
     /**
      * Returns whether a leader with this standing transfers leadership to a member that serves. A leader that has
-     * stopped at a write stays, because the others are about to stop too. A disputed leader also stays, because its
-     * state is the one that has answered the callers.
+     * stopped at a write stays, because the others are about to stop too. A disputed leader stays unless it defers
+     * to another replica.
      */
     public boolean yieldsLeadership() {
         return !serves() && !waitsWithGroup();

@@ -2,6 +2,7 @@ package io.muster.node.state;
 
 import io.muster.ApplyHaltedException;
 import io.muster.ClusterStatus.Phase;
+import io.muster.CommandId;
 import io.muster.NotReadyException;
 import io.muster.ReadTimeoutException;
 import io.muster.apply.Applied;
@@ -116,7 +117,20 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         if (peers.commitStalled() && comparison.verdict() == ReplicaStanding.Verdict.DISPUTED) {
             return stopped == null ? ReplicaStanding.Kind.STALLED : stopped;
         }
-        return stopped != null ? stopped : turn.isAway() ? ReplicaStanding.Kind.SAVING : ReplicaStanding.Kind.SERVING;
+        if (stopped != null || turn.isAway()) {
+            return stopped != null ? stopped : ReplicaStanding.Kind.SAVING;
+        }
+        return defersTo() != 0 ? ReplicaStanding.Kind.DEFERRING : ReplicaStanding.Kind.SERVING;
+    }
+
+    /** Returns the key of another replica that answers in place of this one during a dispute, or 0. Thread-safe. */
+    public long defersTo() {
+        return comparison.defersTo();
+    }
+
+    /** Returns the exception for a call that only another replica may answer, or null. Thread-safe. */
+    public @Nullable NotReadyException refusalInDispute(@Nullable CommandId id) {
+        return defersTo() == 0 ? null : new NotReadyException(Phase.RUNNING, String.valueOf(divergence()), id);
     }
 
     public PeerStandings peers() {

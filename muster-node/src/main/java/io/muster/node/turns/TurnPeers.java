@@ -131,12 +131,12 @@ final class TurnPeers {
         long now = host.nanoTime();
         GroupStateMachine state = group.state();
         ReplicaStanding known = state.peers().of(peer, now);
-        if (known.isAvailable()) {
+        if (known.isAvailable() && known.kind() != ReplicaStanding.Kind.DEFERRING) {
             // Derives the peer's standing from its ticket, because its own report arrives later.
             ReplicaStanding.Kind kind = theirs == TAKING ? ReplicaStanding.Kind.SAVING : ReplicaStanding.Kind.SERVING;
             state.peers().record(peer, new ReplicaStanding(kind, known.verdict()), now);
         }
-        boolean unfit = stopping || !state.standing().isAvailable();
+        boolean unfit = stopping || !state.standing().isAvailable() || state.defersTo() != 0;
         Packer out = new Packer();
         out.integer(state.turn().isHashing() ? TAKING : ticket);
         out.integer(unfit ? -1 : state.applied());

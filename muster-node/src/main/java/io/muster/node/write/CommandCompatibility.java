@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,7 @@ public final class CommandCompatibility {
     private @Nullable SecretRenewal secrets;
     private BooleanSupplier caughtUp = () -> true;
     private BooleanSupplier rollsOut = () -> false;
+    private Function<@Nullable CommandId, @Nullable MusterException> inDispute = id -> null;
     private BooleanSupplier keptEvents = () -> false;
 
     public CommandCompatibility(NodePorts node, CommandHandler handler) {
@@ -81,6 +83,10 @@ public final class CommandCompatibility {
      */
     @Nullable
     MusterException refusal(@Nullable CommandId id, Payload envelope) {
+        MusterException deferred = inDispute.apply(id);
+        if (deferred != null) {
+            return deferred;
+        }
         MusterException repeated = repeats == null ? null : repeats.refusal(id, envelope);
         // A stored key answers its write without running it. A refusal would deny a write that has been applied.
         if (repeated != null && (keys == null || !keys.isStored(envelope))) {
@@ -255,6 +261,12 @@ public final class CommandCompatibility {
     /** Sets the test of whether the group has applied an entry whose events may not be dropped. */
     public CommandCompatibility keepingEventsWhen(BooleanSupplier test) {
         keptEvents = test;
+        return this;
+    }
+
+    /** Sets the source of the refusal of a leader whose results must not reach a caller, because of a dispute. */
+    public CommandCompatibility deferringWith(Function<@Nullable CommandId, @Nullable MusterException> refusal) {
+        inDispute = refusal;
         return this;
     }
 

@@ -7,7 +7,9 @@ import io.muster.ApplyContext;
 import io.muster.ClusterEvent;
 import io.muster.Consistency;
 import io.muster.MusterNode;
+import io.muster.NotReadyException;
 import io.muster.StateMachine;
+import io.muster.node.client.ReplicaQuery;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.read.ReadOptions;
@@ -23,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -279,6 +282,17 @@ class DivergenceTest {
         machines[2].bias = 2;
         add("a");
         assertOnlyReported(List.of(1, 2, 3));
+        Await.until(
+                "one replica answers",
+                () -> IntStream.range(0, 3).filter(this::answers).count() == 1);
+    }
+
+    private boolean answers(int i) {
+        try {
+            return count(i, "a") > 0;
+        } catch (NotReadyException e) {
+            return false;
+        }
     }
 
     @Test
@@ -287,12 +301,15 @@ class DivergenceTest {
         machines[2].bias = 2;
         add("a");
         assertOnlyReported(List.of(1, 1, 3));
+        assertEquals(3, count(2, "a"));
     }
 
     private void assertOnlyReported(List<Integer> counts) {
         Await.until("all have reported", () -> differences().size() == 3);
         for (int i = 0; i < 3; i++) {
-            assertEquals(counts.get(i), count(i, "a"));
+            int node = i;
+            ReplicaQuery<Integer> own = () -> machines[node].counts.get("a");
+            assertEquals(counts.get(i), nodes[i].group(Cluster.GROUP).read(Consistency.LOCAL, Cluster.TIMEOUT, own));
             assertTrue(nodes[i].status().warning().startsWith("MUSTER-0608"));
             assertEquals(1, metric(i, "muster_diverged{group=\"default\"}"));
             assertEquals(0, metric(i, "muster_divergence_repairs_total"));

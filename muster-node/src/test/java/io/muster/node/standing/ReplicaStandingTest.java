@@ -19,6 +19,7 @@ class ReplicaStandingTest {
         "SERVING,   DISPUTED, serves available",
         "SAVING,    SOUND,    available state snapshot yields",
         "SAVING,    DISPUTED, available yields",
+        "DEFERRING, DISPUTED, available yields",
         "BLOCKED,   SOUND,    snapshot",
         "STALLED,   DISPUTED, ''",
         "STOPPED,   SOUND,    snapshot",

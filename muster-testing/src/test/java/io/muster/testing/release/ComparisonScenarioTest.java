@@ -72,6 +72,21 @@ class ComparisonScenarioTest {
     }
 
     @Test
+    void oneOfThreeLargeStatesThatDifferSilentlyAnswers() {
+        startLarge();
+        cluster.tallies.get("n2").note = 1;
+        cluster.tallies.get("n3").note = 2;
+        cluster.sim.jump(Duration.ofMinutes(31));
+
+        cluster.await("one answering replica", () -> cluster.running().anyMatch(chosen -> cluster.running()
+                .allMatch(id -> String.valueOf(cluster.status(id).warning()).contains("Only node " + chosen))));
+        cluster.failedCalls = 0;
+        cluster.run(30);
+
+        assertEquals(0, cluster.failedCalls);
+    }
+
+    @Test
     void oneRoundAfterARepairEndsTheWarningOfItsLeaderToo() {
         startLarge();
         cluster.tallies.get("n3").sum += 1_000;

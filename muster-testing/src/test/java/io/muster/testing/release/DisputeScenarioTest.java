@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
 import io.muster.Consistency;
+import io.muster.Group;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.StateMachine;
+import io.muster.read.ReadOptions;
 import io.muster.spi.NodeFactory;
+import io.muster.spi.QueryHandler;
 import io.muster.testing.SimNodes;
 import io.muster.testing.sim.SimWorld;
 import java.time.Duration;
@@ -29,7 +32,7 @@ class DisputeScenarioTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** Hands out codes. Those of version 1 depend on the bias of the node, which is the mistake. */
-    public static final class Vouchers implements StateMachine<String, Long> {
+    public static final class Vouchers implements StateMachine<String, Long>, QueryHandler<String, Long> {
         private final Map<String, Long> codes = new TreeMap<>();
         private final transient int version;
         transient long bias;
@@ -41,6 +44,11 @@ class DisputeScenarioTest {
         @Override
         public Long apply(String customer, ApplyContext context) {
             codes.put(customer, context.index() + (version == 1 ? bias : 0));
+            return codes.get(customer);
+        }
+
+        @Override
+        public Long query(String customer) {
             return codes.get(customer);
         }
 
@@ -127,6 +135,66 @@ class DisputeScenarioTest {
                     id);
             assertFalse(String.valueOf(sim.node(id).glance(GROUP).warning()).contains("MUSTER-0608"), id);
         }
+    }
+
+    private void assertAllAnswerWhatWasTold() {
+        for (String id : running()) {
+            for (Consistency level : List.of(Consistency.LINEARIZABLE, Consistency.LOCAL)) {
+                told.forEach((customer, code) -> assertEquals(
+                        code, sim.node(id).group(GROUP).<Long>query(ReadOptions.of(level, TIMEOUT), customer), id));
+            }
+        }
+    }
+
+    @Test
+    void onlyOneReplicaAnswersWhileTheOthersApplyAndShowTheirStates() {
+        start(3);
+        writeWithBiasOn("n2", "n3");
+        sim.node("n1").administration().transfer(GROUP, "n2", TIMEOUT);
+        leader = "n2";
+        writeWithBiasOn("n2", "n3");
+
+        assertAllAnswerWhatWasTold();
+        assertEquals(machines.get("n1").codes, told);
+        String refusal = assertThrows(NotReadyException.class, () -> sim.node("n3")
+                        .group(GROUP)
+                        .read(Consistency.LOCAL, TIMEOUT, () -> Map.copyOf(machines.get("n3").codes)))
+                .getMessage();
+        assertTrue(refusal.contains("Only node n1 answers"), refusal);
+        String shown =
+                sim.node("n3").administration().state(GROUP, "", 10, TIMEOUT).toString();
+        assertTrue(shown.contains(machines.get("n3").codes.get("customer 1").toString()), shown);
+
+        adopt("n3");
+        told.putAll(machines.get("n3").codes);
+        sim.crash("n1");
+        sim.runFor(Duration.ofSeconds(5));
+        writeWithBiasOn();
+        assertAllHaveWhatWasTold();
+    }
+
+    @Test
+    void callsFailWhileTheAnsweringReplicaIsDownAlsoAfterRestarts() {
+        start(3);
+        writeWithBiasOn("n2", "n3");
+        compact();
+        sim.ids().forEach(sim::crash);
+        List.of("n2", "n3").forEach(sim::restart);
+        sim.runFor(Duration.ofSeconds(10));
+
+        for (String id : running()) {
+            Group group = sim.node(id).group(GROUP);
+            Duration brief = Duration.ofSeconds(2);
+            assertThrows(NotReadyException.class, () -> group.write("refused", brief));
+            assertThrows(
+                    NotReadyException.class, () -> group.query(ReadOptions.of(Consistency.LOCAL, brief), "customer 0"));
+        }
+
+        sim.restart("n1");
+        leader = "n3";
+        writeWithBiasOn();
+        assertAllAnswerWhatWasTold();
+        assertEquals(machines.get("n1").codes, told);
     }
 
     @Test
