@@ -11,11 +11,10 @@ import java.lang.annotation.Target;
  * covers the annotated method or constructor, or all methods of the annotated class, together with their lambdas and
  * the methods that they call. On a field or an injected parameter, it covers every use of the value.
  *
- * <p>It also acknowledges every other warning that names the annotated class or member.
+ * <p>It also acknowledges every other finding that names the annotated class or member.
  *
  * <p>Begin the reason with the codes of the reviewed problems, as in {@code "MUSTER-1122: the time is only logged"}.
- * Under {@code muster.checks.determinism=strict-2}, the annotation covers only those. Otherwise it covers all, and the
- * deployment logs each error that it covers without naming it.
+ * The annotation covers only those. Each message of the deployment prints the line that acknowledges it.
  *
  * <p>The annotation only silences the check. A write must still have the same effect on every replica.
  */

@@ -107,6 +107,7 @@ class CallsTest {
     }
 
     @Test
+    @DeterminismReviewed("MUSTER-1134: the test changes a copy on purpose")
     void readReturnsACopyOfWhatCouldChange() {
         stock.receive("copy", 1);
         Map<String, Integer> seen = stock.levels();

@@ -34,7 +34,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 class DifferingReplicasTest {
     /** Asks a clock of its own. */
     @Replicated
-    @DeterminismReviewed("diverges on purpose, to test the check at run time")
+    @DeterminismReviewed("MUSTER-1121: diverges on purpose, to test the check at run time")
     public static class Visits {
         private final Map<String, Instant> last = new TreeMap<>();
 
@@ -46,7 +46,7 @@ class DifferingReplicasTest {
 
     /** Notes milliseconds, which are the same on all nodes more often than not. */
     @Replicated
-    @DeterminismReviewed("diverges on purpose, to test the check at run time")
+    @DeterminismReviewed("MUSTER-1121: diverges on purpose, to test the check at run time")
     public static class Stamps {
         private long last;
 
@@ -79,7 +79,7 @@ class DifferingReplicasTest {
 
     /** Asks for the configuration of its own node. */
     @Replicated
-    @DeterminismReviewed("diverges on purpose, to test the check at run time")
+    @DeterminismReviewed("MUSTER-1122: diverges on purpose, to test the check at run time")
     public static class Orders {
         private final List<String> taken = new ArrayList<>();
 
@@ -94,7 +94,7 @@ class DifferingReplicasTest {
 
     /** Draws ids that nobody can draw again. */
     @Replicated
-    @DeterminismReviewed("diverges on purpose, to test the check at run time")
+    @DeterminismReviewed("MUSTER-1121: diverges on purpose, to test the check at run time")
     public static class Tickets {
         private int sold;
 

@@ -456,7 +456,8 @@ class InheritedKeysTest {
     @Test
     void reactiveRetriesOfAWriteAreReported() {
         try (Warnings warnings = new Warnings()) {
-            Container.of(Till.class, Retries.class).close();
+            Container.with(Map.of("muster.checks.determinism", "warn"), Till.class, Retries.class)
+                    .close();
             assertEquals(
                     List.of("warnedDeferred", "warnedKeyOutside", "warnedRecovery", "warnedStage"),
                     warnings.with("MUSTER-1143").stream()

@@ -93,6 +93,7 @@ class InterceptorOrderTest {
 
     @Replicated
     @Interceptors(OldStyle.class)
+    @DeterminismReviewed("MUSTER-1017: the test shows that ByFile does not run")
     public static class Guarded {
         private int calls;
 

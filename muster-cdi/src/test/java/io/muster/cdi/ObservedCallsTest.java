@@ -12,10 +12,6 @@ import io.muster.testing.Sim;
 import io.muster.testing.proxy.FreePort;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
-import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Mistakes that the analysis misses are found when they happen, except in production. */
 @Tag("slow")
 class ObservedCallsTest {
-    private static final Map<String, String> STRICT = Map.of("muster.checks.determinism", "strict");
+    private static final Map<String, String> WARN = Map.of("muster.checks.determinism", "warn");
 
     public static class Game {
         int moves;
@@ -73,7 +69,7 @@ class ObservedCallsTest {
 
     @Test
     void eachMistakeIsListedWithItsMethod() {
-        try (Container container = Container.of(Games.class)) {
+        try (Container container = Container.with(WARN, Games.class)) {
             makeMistakes(container.get(Games.class));
             String listed = problems(container);
             for (String text : List.of(
@@ -117,9 +113,9 @@ class ObservedCallsTest {
     }
 
     @Test
-    void aChangeBetweenTwoCallsIsListedAndFailsOnlyUnderStrict2() {
+    void aChangeBetweenTwoCallsIsListedAndFailsATest() {
         try (Warnings warnings = new Warnings();
-                Container container = Container.with(STRICT, Leaking.class)) {
+                Container container = Container.with(WARN, Leaking.class)) {
             Leaking bean = container.get(Leaking.class);
             bean.add();
             assertThrows(NumberFormatException.class, bean::addAndFail);
@@ -131,7 +127,7 @@ class ObservedCallsTest {
             assertEquals(5, bean.size());
             assertTrue(problems(container).contains("MUSTER-1147 Leaking.games: has changed between two calls"));
         }
-        try (Container container = Container.with(Map.of("muster.checks.determinism", "strict-2"), Leaking.class)) {
+        try (Container container = Container.of(Leaking.class)) {
             Leaking bean = container.get(Leaking.class);
             assertEquals(1, bean.size());
             Leaking.HOOKS.get("move").run();
@@ -160,7 +156,7 @@ class ObservedCallsTest {
 
     @Test
     void savedChangesAndOwnCopiesAreNoFinding() {
-        try (Container container = Container.with(STRICT, Games.class)) {
+        try (Container container = Container.of(Games.class)) {
             Games games = container.get(Games.class);
             Game game = games.all().getFirst();
             game.moves = 3;
@@ -173,8 +169,8 @@ class ObservedCallsTest {
     }
 
     @Test
-    void aStrictTestFailsAtTheNextCall() {
-        try (Container container = Container.with(STRICT, Games.class)) {
+    void aTestFailsAtTheNextCall() {
+        try (Container container = Container.of(Games.class)) {
             Games games = container.get(Games.class);
             assertTrue(assertThrows(IllegalStateException.class, games::peek)
                     .getMessage()
@@ -187,23 +183,12 @@ class ObservedCallsTest {
     }
 
     @Test
-    void aStrictSimulationFailsAtItsEndAlsoAfterACrash(@TempDir Path resources) throws IOException {
-        Files.writeString(
-                Files.createDirectory(resources.resolve("META-INF")).resolve("microprofile-config.properties"),
-                "muster.checks.determinism=strict");
-        ClassLoader outer = Thread.currentThread().getContextClassLoader();
-        try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {resources.toUri().toURL()}, outer)) {
-            Thread.currentThread().setContextClassLoader(loader);
-            Sim sim = Sim.open(1, 1, Games.class);
-            sim.bean(sim.leader(), Games.class).all().getFirst().moves++;
-            sim.crash("n1");
-            sim.restartAll();
-            assertTrue(
-                    assertThrows(AssertionError.class, sim::close).getMessage().startsWith("MUSTER-1134 Games.all()"));
-        } finally {
-            Thread.currentThread().setContextClassLoader(outer);
-        }
+    void aSimulationFailsAtItsEndAlsoAfterACrash() {
+        Sim sim = Sim.open(1, 1, Games.class);
+        sim.bean(sim.leader(), Games.class).all().getFirst().moves++;
+        sim.crash("n1");
+        sim.restartAll();
+        assertTrue(assertThrows(AssertionError.class, sim::close).getMessage().startsWith("MUSTER-1134 Games.all()"));
     }
 
     private static void makeMistakes(Games games) {

@@ -61,7 +61,7 @@ class OriginalExceptionsTest {
     @Test
     void theRetiredKeyIsAcceptedOnlyForThatBehavior() {
         try (Container container = Container.with(
-                Map.of("muster.exceptions", "original", "muster.checks.determinism", "strict-2"), Dates.class)) {
+                Map.of("muster.exceptions", "original", "muster.checks.determinism", "error"), Dates.class)) {
             assertThrows(
                     DateTimeParseException.class,
                     () -> container.get(Dates.class).set("x"));

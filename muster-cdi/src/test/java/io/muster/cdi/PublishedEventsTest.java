@@ -68,6 +68,7 @@ class PublishedEventsTest {
         }
 
         @ApplyBatch
+        @DeterminismReviewed("MUSTER-1606: the test has no store to rebuild")
         void commit() {
             if (!pending.isEmpty()) {
                 committed.add(List.copyOf(pending));

@@ -22,6 +22,7 @@ class RefusedWriteTest {
         private int total;
 
         @Write
+        @DeterminismReviewed("MUSTER-1138: the test holds the write back")
         public CompletionStage<Integer> addSlowly() {
             GATE.acquireUninterruptibly();
             return CompletableFuture.completedStage(++total);

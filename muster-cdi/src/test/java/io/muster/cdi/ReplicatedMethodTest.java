@@ -101,6 +101,7 @@ class ReplicatedMethodTest {
     }
 
     @Test
+    @DeterminismReviewed("MUSTER-1134: the test changes a copy on purpose")
     void aGetterReturnsACopy(@OnNode("n1") Guests guests) {
         guests.add("Ada");
         guests.names().clear();

@@ -146,6 +146,7 @@ class RetryTest {
     }
 
     @Replicated
+    @DeterminismReviewed("MUSTER-1138: the test holds the writes back")
     public static class Slow {
         private int total;
 

@@ -91,6 +91,7 @@ class RollingReleaseTest {
 
         private CompletableFuture<Integer> taken = new CompletableFuture<>();
 
+        @DeterminismReviewed("MUSTER-1136: the test needs a write at the start")
         void begin(@Observes @Initialized(ApplicationScoped.class) Object event) {
             taken = CompletableFuture.supplyAsync(() -> shelf.take(100));
         }

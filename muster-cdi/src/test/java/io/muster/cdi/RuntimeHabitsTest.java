@@ -25,6 +25,7 @@ class RuntimeHabitsTest {
         @ConfigProperty(name = "hall.seats", defaultValue = "10")
         Integer capacity;
 
+        @DeterminismReviewed("MUSTER-1128: the property has no value")
         @ConfigProperty(name = "hall.unused")
         String unused;
 

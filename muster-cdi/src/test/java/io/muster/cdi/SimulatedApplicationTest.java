@@ -140,6 +140,7 @@ class SimulatedApplicationTest {
         }
 
         @ApplyBatch
+        @DeterminismReviewed("MUSTER-1606: the test has no store to rebuild")
         void flush() {
             assertEquals(-1, pending.indexOf("bad"));
             pending.setLength(0);
@@ -196,6 +197,7 @@ class SimulatedApplicationTest {
         }
 
         @ApplyBatch
+        @DeterminismReviewed("MUSTER-1606: the test has no store to rebuild")
         void flush() {
             rows.flush();
         }

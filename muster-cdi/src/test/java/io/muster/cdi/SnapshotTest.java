@@ -51,6 +51,7 @@ class SnapshotTest {
         }
 
         @Read(Consistency.LOCAL)
+        @DeterminismReviewed("MUSTER-1129: the test counts the writes of one node")
         public int appliedHere() {
             return applied;
         }

@@ -68,6 +68,7 @@ class VoidedBeanWriteTest {
         }
 
         @ApplyBatch
+        @DeterminismReviewed("MUSTER-1606: the test has no store to rebuild")
         void flush(long first, long last, long term) {
             if (last > stored) {
                 store.commit(pending, last);

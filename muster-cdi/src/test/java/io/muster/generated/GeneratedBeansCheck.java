@@ -88,7 +88,7 @@ abstract class GeneratedBeansCheck {
         Files.writeString(
                 Files.createDirectories(directory.resolve("library/META-INF"))
                         .resolve("microprofile-config.properties"),
-                CHECKS + "=" + System.getProperty(CHECKS, "strict-2"));
+                CHECKS + "=" + System.getProperty(CHECKS, "error"));
         int count = seeds.count();
         // Each front end gets other programs, unless seeds are given.
         long first = seeds.first() + (lite && seeds.fixed() ? count : 0);

@@ -1,6 +1,7 @@
 package io.muster.generated;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -74,7 +77,7 @@ class RemediesTest {
     }
 
     @Test
-    void anUnreadableInitializationThatNoWriteNeedsStopsOnlyUnderStrict2() throws Exception {
+    void anUnreadableInitializationStopsUnlessTheChecksWarn() throws Exception {
         String calls = IntStream.range(0, 70)
                 .mapToObj(depth -> "int at" + depth + "() { return at" + (depth + 1) + "(); }")
                 .collect(Collectors.joining(" ", "other int at70() { return 1; } ", ""));
@@ -85,10 +88,57 @@ class RemediesTest {
                 .source(false);
         assertEquals(
                 "[1, old]",
-                answers("first", source, "muster.checks.determinism=strict", 1).getFirst());
-        RuntimeException refusal = assertThrows(
-                RuntimeException.class, () -> answers("second", source, "muster.checks.determinism=strict-2", 1));
+                answers("first", source, "muster.checks.determinism=warn", 1).getFirst());
+        RuntimeException refusal = assertThrows(RuntimeException.class, () -> answers("second", source, "", 1));
         assertTrue(refusal.toString().contains("MUSTER-1415"), refusal::toString);
+    }
+
+    @Test
+    void aCallerThatIsTooLargeForTheAnalysisDeploys() throws Exception {
+        String calls = IntStream.range(0, 70)
+                .mapToObj(depth -> "static void at" + depth + "(List<String> all) { at" + (depth + 1) + "(all); }")
+                .collect(Collectors.joining(" ", "types static void at70(List<String> all) { all.size(); } ", ""));
+        String source = new Remedy(List.of(calls, "add log.add(name);", "call store.add(name); at0(store.log());"))
+                .source(false);
+        try (Warnings warnings = new Warnings()) {
+            assertEquals("[old]", answers("large", source, "", 1).getFirst());
+            assertFalse(warnings.with("MUSTER-1415 Caller.apply").isEmpty());
+        }
+    }
+
+    @Test
+    void thePrintedReviewsAcknowledgeARefusalInOneRound() throws Exception {
+        String source = new Remedy(List.of(
+                        "store /*Store.id*/ private final String id = UUID.randomUUID().toString();",
+                        "store private String token() { return \"\" + Math.random(); }",
+                        "store /*Store.add*/ @Replicated public void add(String name) {",
+                        "store log.add(name.toLowerCase() + token()); }",
+                        "store /*Store.again*/ @Replicated public void again() { log.add(token()); }",
+                        "store @DeterminismReviewed(\"MUSTER-1122: one locale\") /*Store.upper*/",
+                        "store @Replicated public void upper(String name) {",
+                        "store log.add(name.toUpperCase() + System.nanoTime()); }",
+                        "other @Inject Store store; /*Other.fill*/ @PostConstruct void fill() { store.again(); }"))
+                .source(false);
+        String said = assertThrows(RuntimeException.class, () -> answers("refused", source, "", 1))
+                .toString();
+        String pasted = source.replace("@DeterminismReviewed(\"MUSTER-1122: one locale\")", "");
+        for (String entry :
+                said.lines().filter(line -> line.startsWith("  MUSTER-")).toList()) {
+            String own = entry.strip().split("[ (:]", 3)[1];
+            Matcher review = Pattern.compile("(?:annotate|, and) ([\\w .()]+) with (@DeterminismReviewed\\(.*?\"\\))")
+                    .matcher(entry);
+            while (review.find()) {
+                for (String target : review.group(1).split(" and ", -1)) {
+                    String member = target.startsWith("the ") ? own : target.split("\\(", 2)[0];
+                    pasted = pasted.replace("/*" + member + "*/", review.group(2));
+                }
+            }
+        }
+        assertFalse(pasted.contains("/*"), pasted);
+        try (Warnings warnings = new Warnings()) {
+            assertEquals(4, answers("reviewed", pasted, "", 1).size());
+            assertEquals(List.of(), warnings.with("@DeterminismReviewed"));
+        }
     }
 
     @SuppressWarnings("unchecked")

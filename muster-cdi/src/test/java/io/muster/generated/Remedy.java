@@ -98,7 +98,7 @@ record Remedy(List<String> lines) {
     }
 
     String config(boolean edited) {
-        return "muster.checks.determinism=strict-2\n" + part("config", edited, "");
+        return part("config", edited, "");
     }
 
     private String part(String name, boolean edited, String absent) {

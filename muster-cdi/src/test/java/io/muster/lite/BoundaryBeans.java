@@ -205,7 +205,7 @@ final class BoundaryBeans {
         }
 
         @Replicated
-        @DeterminismReviewed("each node has its own subscribers")
+        @DeterminismReviewed("MUSTER-1138: each node has its own subscribers")
         public void quietReviewed(String name) {
             BUS.post(name);
         }

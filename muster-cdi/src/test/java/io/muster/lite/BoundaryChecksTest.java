@@ -2,8 +2,8 @@ package io.muster.lite;
 
 import static io.muster.lite.DeploymentMessages.assertEntry;
 import static io.muster.lite.DeploymentMessages.assertNamesHold;
-import static io.muster.lite.DeploymentMessages.deploy;
 import static io.muster.lite.DeploymentMessages.deployBoth;
+import static io.muster.lite.DeploymentMessages.effects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,14 +14,12 @@ import io.muster.cdi.Replicated;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the deployment says of the requests, libraries, guards and effects that a write reaches. */
 @Tag("slow")
 class BoundaryChecksTest {
-    private static final Map<String, String> STRICT = Map.of("muster.checks.determinism", "strict");
 
     @ApplicationScoped
     public static class Doubtful {
@@ -34,7 +32,7 @@ class BoundaryChecksTest {
     @ApplicationScoped
     public static class Acknowledged {
         @Replicated
-        @DeterminismReviewed("all nodes have the same classes")
+        @DeterminismReviewed("MUSTER-1138: all nodes have the same classes")
         public String name(String type) throws ClassNotFoundException {
             return Class.forName(type).getName();
         }
@@ -77,8 +75,8 @@ class BoundaryChecksTest {
 
     @Test
     void aGuardOnTheOuterMethodDeniesTheCall() {
-        try (Container container = Container.with(
-                STRICT, GuardedBeans.Manager.class, GuardedBeans.Safe.class, GuardedBeans.Denial.class)) {
+        try (Container container =
+                Container.of(GuardedBeans.Manager.class, GuardedBeans.Safe.class, GuardedBeans.Denial.class)) {
             assertThrows(IllegalStateException.class, container.get(GuardedBeans.Manager.class)::close);
             GuardedBeans.Denial.USER.set("ann");
             assertEquals(100, container.get(GuardedBeans.Safe.class).cash());
@@ -97,10 +95,9 @@ class BoundaryChecksTest {
     }
 
     @Test
-    void strictRefusesAWarningUnlessItIsAcknowledged() {
+    void aDoubtIsRefusedUnlessItIsAcknowledged() {
         assertTrue(deployBoth(Doubtful.class).getFirst().startsWith("warning MUSTER-1138 Doubtful.name"));
-        assertTrue(
-                deploy(() -> Container.with(STRICT, Doubtful.class)).getFirst().startsWith("error MUSTER-1138"));
-        assertEquals(List.of(), deploy(() -> Container.with(STRICT, Acknowledged.class)));
+        assertTrue(effects(() -> Container.of(Doubtful.class)).getFirst().startsWith("error MUSTER-1138"));
+        assertEquals(List.of(), effects(() -> Container.of(Acknowledged.class)));
     }
 }

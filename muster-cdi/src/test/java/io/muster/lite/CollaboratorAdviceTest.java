@@ -280,7 +280,7 @@ class CollaboratorAdviceTest {
             return parcel.depot + tracking.parcel().scans;
         }
 
-        @DeterminismReviewed("the depot is optional")
+        @DeterminismReviewed("MUSTER-1152: the depot is optional")
         public String reviewed() {
             return tracking.parcel().depot;
         }

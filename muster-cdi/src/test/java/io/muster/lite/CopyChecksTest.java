@@ -231,6 +231,6 @@ class CopyChecksTest {
 
     @Test
     void oneLineGetsOneOfTheOverlappingProblems() {
-        assertEquals(List.of("warning MUSTER-1137 Texts.load"), heads("error", Texts.class));
+        assertEquals(List.of("error MUSTER-1137 Texts.load"), heads("error", Texts.class));
     }
 }

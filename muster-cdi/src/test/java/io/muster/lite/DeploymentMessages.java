@@ -82,7 +82,16 @@ final class DeploymentMessages {
         return found;
     }
 
+    /** Returns the messages by certainty: a refusal of code that may be safe counts as a "warning", as in the manual. */
     static List<String> deploy(Supplier<Container> start) {
+        return effects(start).stream()
+                .map(each -> each.contains(". If it is safe, annotate") ? each.replaceFirst("^error", "warning") : each)
+                .sorted()
+                .toList();
+    }
+
+    /** Returns each message that stops the deployment as an "error", and each logged one as a "warning". */
+    static List<String> effects(Supplier<Container> start) {
         Set<String> found = new TreeSet<>();
         try (Warnings warnings = new Warnings()) {
             try {

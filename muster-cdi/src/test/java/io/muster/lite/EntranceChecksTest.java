@@ -39,16 +39,17 @@ class EntranceChecksTest {
     }
 
     @Test
-    void aGuessStopsOnlyUnderStrict2() {
-        assertEquals(List.of("warning MUSTER-1147 Doubtful.publish"), heads("strict", Doubtful.class));
-        assertEquals(List.of("error MUSTER-1147 Doubtful.publish"), heads("strict-2", Doubtful.class));
+    void aGuessIsRefusedToo() {
+        assertEquals(List.of("warning MUSTER-1147 Doubtful.publish"), heads("warn", Doubtful.class));
+        assertEquals(List.of("error MUSTER-1147 Doubtful.publish"), heads("error", Doubtful.class));
     }
 
     @Test
-    void aListenerThatAWriteCallsIsNoError() {
+    void aListenerThatAWriteCallsIsNotCertain() {
         assertEquals(
                 List.of("warning MUSTER-1147 Audit.register"),
-                heads("error", Audit.class, Audited.class).stream()
+                DeploymentMessages.deployBoth(Audit.class, Audited.class).stream()
+                        .map(each -> each.split("[(:]", 2)[0])
                         .filter(each -> each.contains("1147"))
                         .toList());
     }

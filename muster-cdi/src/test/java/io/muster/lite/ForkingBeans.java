@@ -106,10 +106,10 @@ final class ForkingBeans {
         private static final UUID OF_NODE = Replayable.randomUUID();
         private static final LocalDate STARTED = LocalDate.now(Replayable.clock());
 
-        @DeterminismReviewed("the same on all nodes")
+        @DeterminismReviewed("MUSTER-1122, MUSTER-1128: the same on all nodes")
         private static final String REGION = System.getenv("REGION");
 
-        @DeterminismReviewed("it is assigned before each use")
+        @DeterminismReviewed("MUSTER-1128: it is assigned before each use")
         private static String passed;
 
         private String text = "";

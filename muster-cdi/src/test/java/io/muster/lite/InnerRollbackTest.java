@@ -154,7 +154,7 @@ class InnerRollbackTest {
 
     @Test
     void anOuterRollbackUndoesTheInnerWrite() {
-        assertEquals(List.of(), messages("strict-2", Bank.class, Careful.class));
+        assertEquals(List.of(), messages("error", Bank.class, Careful.class));
         try (Container container = Container.with(Map.of(), Bank.class, Careful.class)) {
             Careful careful = container.get(Careful.class);
             assertThrows(IllegalStateException.class, () -> careful.plain(List.of(60L, 60L)));

@@ -105,8 +105,8 @@ class OneMessageTest {
                         "error MUSTER-1121 Cache.put",
                         "error MUSTER-1147 Cache.start",
                         "error MUSTER-1147 Cache.start"),
-                heads("strict-2", Cache.class));
-        String clock = messages("strict-2", Cache.class).get(1);
+                heads("error", Cache.class));
+        String clock = messages("error", Cache.class).get(1);
         assertTrue(clock.matches(".*The same cause affects Cache.has.*Cache.lambda.*Cache.purge.*"), clock);
     }
 
@@ -130,7 +130,7 @@ class OneMessageTest {
     void aClassThatMixesStateWithIoIsFirstToldToSplit() {
         String refusal = assertThrows(
                         RuntimeException.class,
-                        () -> Container.with(Map.of("muster.checks.determinism", "strict-2"), Uploads.class))
+                        () -> Container.with(Map.of("muster.checks.determinism", "error"), Uploads.class))
                 .toString();
         String first = refusal.lines()
                 .filter(line -> line.startsWith("  MUSTER-"))

@@ -122,7 +122,7 @@ class OneRoundTest {
 
     @Test
     void aSettingDoesNotMakeTheFirstStatesDiffer() {
-        try (Container container = Container.of(Limits.class)) {
+        try (Container container = Container.with(Map.of("muster.checks.determinism", "warn"), Limits.class)) {
             BeanManager beans = container.get(BeanManager.class);
             DeploymentReader reader = new DeploymentReader(beans, ConfigProvider.getConfig(), new Problems());
             var unused = reader.read(List.of(beans.createAnnotatedType(Limits.class)), List.of());
@@ -221,7 +221,7 @@ class OneRoundTest {
     }
 
     @ApplicationScoped
-    @DeterminismReviewed("there is no database")
+    @DeterminismReviewed("MUSTER-1680: there is no database")
     public static class ReviewedLoans extends Archive {
         @Replicated
         public void add(Loan loan) {
@@ -235,7 +235,7 @@ class OneRoundTest {
         public void warningAdd(Loan loan) {}
 
         @Replicated
-        @DeterminismReviewed("it is detached")
+        @DeterminismReviewed("MUSTER-1680: it is detached")
         public void add(Loan loan) {}
 
         public void require(String id) {

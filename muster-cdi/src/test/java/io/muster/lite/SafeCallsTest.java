@@ -1,7 +1,6 @@
 package io.muster.lite;
 
 import static io.muster.lite.DeploymentMessages.assertNamesHold;
-import static io.muster.lite.StrictnessTest.heads;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,15 +26,6 @@ class SafeCallsTest {
     @Test
     void theCheckReportsExactlyTheProbesThatDiffer() {
         assertNamesHold(JdkProbes.class);
-    }
-
-    @Test
-    void theseWarningsDoNotStopAReleasedProgram() {
-        assertEquals(
-                List.of(),
-                heads("strict", JdkProbes.class).stream()
-                        .filter(each -> !each.startsWith("warning"))
-                        .toList());
     }
 
     @Test

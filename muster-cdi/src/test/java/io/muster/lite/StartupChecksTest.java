@@ -85,11 +85,11 @@ class StartupChecksTest {
     void aWriteFromAnyStartupCallbackIsReported() {
         assertEquals(
                 List.of(
-                        "warning MUSTER-1136 Seeder.fill",
-                        "warning MUSTER-1136 Seeder.initialize",
-                        "warning MUSTER-1136 Seeder.produce",
-                        "warning MUSTER-1136 Seeder"),
-                heads("strict", Rooms.class, Seeder.class, Visit.class));
+                        "error MUSTER-1136 Seeder.fill",
+                        "error MUSTER-1136 Seeder.initialize",
+                        "error MUSTER-1136 Seeder.produce",
+                        "error MUSTER-1136 Seeder"),
+                heads("error", Rooms.class, Seeder.class, Visit.class));
     }
 
     @ApplicationScoped
@@ -122,9 +122,9 @@ class StartupChecksTest {
     void aSettingInStateThatNoWriteChangesIsReported() {
         assertEquals(
                 List.of(
-                        "warning MUSTER-1128 Limits.converted",
-                        "warning MUSTER-1128 Limits.lookedUp",
-                        "warning MUSTER-1128 Limits.property"),
-                heads("strict", Limits.class));
+                        "error MUSTER-1128 Limits.converted",
+                        "error MUSTER-1128 Limits.lookedUp",
+                        "error MUSTER-1128 Limits.property"),
+                heads("error", Limits.class));
     }
 }

@@ -1,6 +1,6 @@
 package io.muster.lite;
 
-import static io.muster.lite.DeploymentMessages.deploy;
+import static io.muster.lite.DeploymentMessages.effects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,7 +26,7 @@ class StrictnessTest {
     }
 
     static List<String> messages(String checks, Class<?>... beans) {
-        return deploy(() -> Container.with(Map.of("muster.checks.determinism", checks), beans));
+        return effects(() -> Container.with(Map.of("muster.checks.determinism", checks), beans));
     }
 
     @ApplicationScoped
@@ -68,22 +68,28 @@ class StrictnessTest {
     }
 
     @Test
-    void underStrict2AReviewCoversOnlyWhatItNames() {
+    void aReviewCoversOnlyWhatItNames() {
         assertEquals(
                 List.of(
                         "error MUSTER-1121 Codes.issue",
                         "error MUSTER-1121 Codes.other",
                         "error MUSTER-1122 Codes.zone"),
-                heads("strict-2", Codes.class));
-        assertTrue(messages("strict-2", Codes.class).getFirst().contains("(\"MUSTER-1121: why\")"));
+                heads("error", Codes.class));
+        assertTrue(messages("error", Codes.class)
+                .getFirst()
+                .contains("(\"MUSTER-1121, MUSTER-1122: why\") in place of its review"));
     }
 
     @Test
-    void elsewhereAHiddenErrorIsOnlyLogged() {
-        for (String checks : List.of("error", "strict")) {
-            assertEquals(
-                    List.of("warning MUSTER-1121 Codes.issue", "warning MUSTER-1121 Codes.other"),
-                    heads(checks, Codes.class));
+    void theDefaultAndTheRetiredValuesRefuseWhatWarnLogs() {
+        List<String> refused = heads("error", Codes.class);
+        assertEquals(refused, heads("", Codes.class));
+        assertEquals(
+                refused.stream().map(each -> each.replace("error", "warning")).toList(), heads("warn", Codes.class));
+        for (String retired : List.of("strict", "STRICT_2")) {
+            List<String> found = heads(retired, Codes.class);
+            assertEquals(refused, found.subList(0, found.size() - 1));
+            assertEquals("warning MUSTER-1515 muster.checks.determinism", found.getLast());
         }
     }
 
@@ -102,8 +108,8 @@ class StrictnessTest {
 
     @Test
     void aReviewOfTheClassDoesNotHideAConstantThatDiffers() {
-        assertEquals(List.of("warning MUSTER-1207 Instance.id"), heads("strict", Instance.class));
-        assertEquals(List.of("error MUSTER-1207 Instance.id"), heads("strict-2", Instance.class));
+        assertEquals(List.of("warning MUSTER-1207 Instance.id"), heads("warn", Instance.class));
+        assertEquals(List.of("error MUSTER-1207 Instance.id"), heads("error", Instance.class));
     }
 
     @ApplicationScoped
@@ -121,8 +127,6 @@ class StrictnessTest {
 
     @Test
     void whatCannotForkOrLoseDataStopsNothing() {
-        for (String checks : List.of("strict", "strict-2")) {
-            assertEquals(List.of("warning MUSTER-1133 Tickets.ride"), heads(checks, Tickets.class));
-        }
+        assertEquals(List.of("warning MUSTER-1133 Tickets.ride"), heads("error", Tickets.class));
     }
 }

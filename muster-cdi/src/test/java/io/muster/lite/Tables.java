@@ -77,7 +77,7 @@ public class Tables {
     }
 
     @Replicated
-    @DeterminismReviewed("there is one seat, and it is removed again")
+    @DeterminismReviewed("MUSTER-1122: there is one seat, and it is removed again")
     public void quietAfterReview() {
         notes.put("seat", seats.iterator().next());
         notes.remove("seat");

@@ -46,9 +46,9 @@ class TransactionCheckTest {
     }
 
     @Test
-    void itStopsOnlyTheSecondStrictSetAndNamesTheOutbox() {
-        assertEquals(List.of("warning MUSTER-1160 Desk.place"), heads("strict", Mailer.class, Desk.class));
-        List<String> errors = messages("strict-2", Mailer.class, Desk.class);
+    void itStopsTheDeploymentAndNamesTheOutbox() {
+        assertEquals(List.of("warning MUSTER-1160 Desk.place"), heads("warn", Mailer.class, Desk.class));
+        List<String> errors = messages("error", Mailer.class, Desk.class);
         assertEquals(1, errors.size());
         assertTrue(errors.getFirst().matches("error MUSTER-1160 .*Outbox, and call its enqueue.*"), errors::toString);
     }
@@ -135,6 +135,6 @@ class TransactionCheckTest {
 
     @Test
     void workAfterTheCommitOrInAWriteOrWithAReviewIsAccepted() {
-        assertEquals(List.of(), messages("strict-2", Mailer.class, Members.class, Careful.class));
+        assertEquals(List.of(), messages("error", Mailer.class, Members.class, Careful.class));
     }
 }

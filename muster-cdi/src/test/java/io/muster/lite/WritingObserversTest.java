@@ -200,7 +200,7 @@ class WritingObserversTest {
 
     @Test
     void otherObserversAreAllowed() {
-        assertEquals(List.of(), messages("strict-2", Till.class, Points.class, Allowed.class));
+        assertEquals(List.of(), messages("error", Till.class, Points.class, Allowed.class));
     }
 
     /** Follows the remedy for {@code Writes.direct}. */
@@ -218,7 +218,7 @@ class WritingObserversTest {
     @Test
     void aJobOfTheWriteCreditsOnce() {
         Class<?>[] beans = {EnqueuingTill.class, Points.class, Loyalty.class};
-        assertEquals(List.of(), messages("strict-2", beans));
+        assertEquals(List.of(), messages("error", beans));
         try (Sim sim = Sim.open(1, 3, beans)) {
             sim.bean("n1", EnqueuingTill.class).pay(100);
             sim.advance(Duration.ofSeconds(20));

@@ -11,8 +11,15 @@ import io.muster.service.workflow.StartOptions;
 import io.muster.testing.BackupCheck;
 import io.muster.testing.BackupReport;
 import io.muster.testing.scale.Timeouts;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.logging.Handler;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,10 +57,26 @@ class DeploymentCheckTest {
     }
 
     @Test
-    void thisBuildTakesOverTheBackup() {
-        BackupReport report = BackupCheck.of(backup()).run();
+    void thisBuildTakesOverTheBackupWithoutAFinding() {
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        Handler handler = new StreamHandler(log, new SimpleFormatter());
+        Logger logger = Logger.getLogger("io.muster");
+        logger.addHandler(handler);
+        BackupReport report;
+        try {
+            report = BackupCheck.of(backup()).run();
+        } finally {
+            logger.removeHandler(handler);
+            handler.close();
+        }
 
         report.assertPassed();
         assertEquals(1, report.executions());
+        assertEquals(
+                List.of(),
+                log.toString(StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(line -> line.contains("MUSTER-1"))
+                        .toList());
     }
 }

@@ -198,11 +198,19 @@ public final class ConfigValues {
         if (word != null) {
             return word;
         }
-        error(
-                ConfigCodes.BAD_VALUE,
-                key,
-                "'" + ConfigText.shown(value) + "' is not one of "
-                        + String.join(", ", key.definition().choices()));
+        if (RetiredSettings.isNowDefault(key.name(), value)) {
+            warning(
+                    ConfigCodes.RETIRED,
+                    key.name(),
+                    "'" + ConfigText.shown(value)
+                            + "' is retired, because the default now includes it. Remove the key");
+        } else {
+            error(
+                    ConfigCodes.BAD_VALUE,
+                    key,
+                    "'" + ConfigText.shown(value) + "' is not one of "
+                            + String.join(", ", key.definition().choices()));
+        }
         return key.definition().unset().under(preset);
     }
 

@@ -14,7 +14,7 @@ import jakarta.inject.Inject;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Starts the service on one node. The checks are strict, so any mistake that Muster finds in a bean fails this test. */
+/** Starts the service on one node. Any mistake that Muster finds in a bean fails this test. */
 #if($quarkus)
 @QuarkusTest
 #else

@@ -254,7 +254,7 @@ public class MusterExtension implements Extension {
                 : Optional.empty();
         if (problems.rejection().isPresent()) {
             MusterLifecycle.validateRejected(reader.model(), container, interceptors, problems);
-            problems.logged().forEach(warning -> LOG.log(Level.WARNING, warning));
+            problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
             problems.rejection().ifPresent(event::addDefinitionError);
         } else if (deployment.isPresent()) {
             MusterLifecycle made = new MusterLifecycle(
@@ -283,7 +283,7 @@ public class MusterExtension implements Extension {
         archive = ArchiveLookup.manager(container);
         known.measureWith(OptionalBeans.meters(known.deployment().beans(), archive()));
         known.validate(archive(), interceptors, problems, event::addDeploymentProblem);
-        problems.logged().forEach(warning -> LOG.log(Level.WARNING, warning));
+        problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         problems.rejection().ifPresent(event::addDeploymentProblem);
     }
 

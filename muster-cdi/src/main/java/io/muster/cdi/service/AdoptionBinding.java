@@ -4,7 +4,6 @@ import io.muster.MusterConfig;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.codes.DeploymentErrors;
-import io.muster.codes.DeploymentWarnings;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.builds.StoredName.Kind;
@@ -76,19 +75,6 @@ public final class AdoptionBinding implements ServiceBinding {
     @Override
     public void inspect(Class<?> bean, Inspection inspection) {
         for (Method method : ClassMembers.methods(bean)) {
-            if (Stream.of(method.getAnnotations())
-                            .anyMatch(each -> ClassMembers.isQuarkusSchedule(
-                                    each.annotationType().getName()))
-                    && !Boolean.parseBoolean(inspection.expand("${quarkus.quartz.clustered:false}"))) {
-                inspection.problems().places().add(bean);
-                inspection
-                        .problems()
-                        .warning(
-                                DeploymentWarnings.QUARKUS_SCHEDULED,
-                                bean.getSimpleName() + "." + method.getName(),
-                                "has Quarkus's @Scheduled, so it runs on every node. To run it on one, use"
-                                        + " @ClusterScheduled");
-            }
             if (!enabled(inspection.config()) || !foreign(method)) {
                 continue;
             }

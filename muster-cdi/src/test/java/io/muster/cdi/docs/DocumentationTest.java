@@ -62,8 +62,9 @@ class DocumentationTest {
     }
 
     @Test
-    void everyJavaBlockCompiles(@TempDir Path out) throws IOException {
+    void everyJavaBlockCompilesAndDeploysWithoutAFinding(@TempDir Path out) throws IOException {
         int blocks = 0;
+        List<String> findings = new ArrayList<>();
         for (Path page : pages()) {
             // one directory per page, so that a block can use the classes of earlier blocks
             Path classes = Files.createTempDirectory(out, "page");
@@ -77,7 +78,9 @@ class DocumentationTest {
                         block.group().startsWith("```diff") ? code.replaceAll("(?m)^-.*|^[+ ]", "") : code,
                         classes);
             }
+            Findings.of(classes).forEach(each -> findings.add(page.getFileName() + ": " + each));
         }
+        assertEquals(List.of(), findings);
         assertTrue(blocks > 0, "no Java block found under " + ROOT);
     }
 

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 /** Tests problem 1146. */
 @Tag("slow")
 class EventSubclassTest {
-    private static final Map<String, String> STRICT = Map.of("muster.checks.determinism", "strict");
 
     public static class Entry {
         int amount = 1;
@@ -109,21 +108,22 @@ class EventSubclassTest {
     @Test
     void aSourceOfASubclassIsRefusedAndTheRemedyWorks() {
         checkRefused(Map.of(), Certain.class);
-        try (Container container = Container.with(STRICT, Certain.class, Relay.class, Sum.class)) {
+        try (Container container = Container.of(Certain.class, Relay.class, Sum.class)) {
             container.get(Certain.class).send(new Bonus());
             assertEquals(1, container.get(Sum.class).add(0));
         }
     }
 
     @Test
-    void aSenderThatCreatesASubclassGetsAWarning() {
-        checkRefused(STRICT, Possible.class);
-        Container.of(Account.class, Possible.class).close();
+    void aSenderThatCreatesASubclassIsRefused() {
+        checkRefused(Map.of(), Possible.class);
+        Container.with(Map.of("muster.checks.determinism", "warn"), Account.class, Possible.class)
+                .close();
     }
 
     @Test
     void otherSendersAreAccepted() {
-        try (Container container = Container.with(STRICT, Account.class, Exact.class, Unheard.class)) {
+        try (Container container = Container.of(Account.class, Exact.class, Unheard.class)) {
             container.get(Exact.class).send();
             assertEquals(1, container.get(Account.class).total());
         }

@@ -61,10 +61,9 @@ class FlowCheckTest {
     }
 
     @Test
-    void whatMayBeTheSameOnAllNodesIsAWarningUnlessStrict() {
+    void whatMayBeTheSameOnAllNodesIsRefusedToo() {
         Class<?> bean = NondeterministicBeans.Settings.class;
-        assertOnePerMethod("warning MUSTER-1122", bean, problems(bean, "error"));
-        assertOnePerMethod("error MUSTER-1122", bean, problems(bean, "strict"));
+        assertOnePerMethod("error MUSTER-1122", bean, problems(bean, "error"));
     }
 
     @Test
@@ -75,13 +74,13 @@ class FlowCheckTest {
     }
 
     @Test
-    void otherNondeterminismIsAWarning() {
+    void otherNondeterminismIsRefused() {
         List<String> found = problems(NondeterministicBeans.Timing.class, "error");
         List<String> late =
                 found.stream().filter(line -> line.contains("MUSTER-1133")).toList();
         assertEquals(List.of("warning MUSTER-1133 Timing.slowWarning"), places(late));
         assertOnePerMethod(
-                "warning MUSTER-1122",
+                "error MUSTER-1122",
                 NondeterministicBeans.Timing.class,
                 found.stream().filter(line -> !late.contains(line)).toList());
     }
@@ -89,7 +88,7 @@ class FlowCheckTest {
     @Test
     void keyLowersErrorsToWarnings() {
         assertOnePerMethod(
-                "warning MUSTER-1122",
+                "warning MUSTER-1121",
                 NondeterministicBeans.Diverging.class,
                 problems(NondeterministicBeans.Diverging.class, "warn"));
     }
@@ -102,9 +101,9 @@ class FlowCheckTest {
     }
 
     @Test
-    void codeBeyondTheLimitIsAcceptedWithAWarning() {
+    void aWriteBeyondTheLimitIsRefused() {
         assertOnePerMethod(
-                "warning MUSTER-1415",
+                "error MUSTER-1415",
                 NondeterministicBeans.Huge.class,
                 problems(NondeterministicBeans.Huge.class, "error"));
     }

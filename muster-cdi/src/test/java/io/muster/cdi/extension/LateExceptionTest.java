@@ -127,7 +127,7 @@ class LateExceptionTest {
         }
 
         @Write
-        @DeterminismReviewed("refused calls count too")
+        @DeterminismReviewed("MUSTER-1133: refused calls count too")
         public long counts(long cents) {
             calls++;
             require(cents > 0);

@@ -62,7 +62,7 @@ final class LocalValueBeans {
             return bonus;
         }
 
-        @DeterminismReviewed("The same on all nodes")
+        @DeterminismReviewed("MUSTER-1128: The same on all nodes")
         int reviewedBonus() {
             return bonus;
         }
@@ -309,7 +309,7 @@ final class LocalValueBeans {
         }
 
         @Write
-        @DeterminismReviewed("The same on all nodes")
+        @DeterminismReviewed("MUSTER-1128: The same on all nodes")
         public void reviewed() {
             total += settings.bonus();
         }

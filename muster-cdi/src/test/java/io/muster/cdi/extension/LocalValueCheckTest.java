@@ -18,21 +18,23 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LocalValueCheckTest {
     private static final Map<String, String> RELEASES = Map.of("muster.release", "auto");
-    private static final Map<String, String> STRICT =
-            Map.of("muster.checks.determinism", "strict", "muster.release", "off");
+    private static final Map<String, String> NO_RELEASES = Map.of("muster.release", "off");
 
     @Test
     void whatCertainlyDiffersBetweenNodesIsRefused() {
         List<String> certain = new ArrayList<>(divergingWrites());
         certain.removeIf(name -> name.matches(".*([pP]roperty.*|postConstruct|changedByOthers)"));
-        assertEquals(certain, places(refusal(Map.of(), LocalValueBeans.Diverging.class), "MUSTER-112[18] "));
+        List<String> refused = refusal(Map.of(), LocalValueBeans.Diverging.class).stream()
+                .filter(line -> line.contains("If the analysis is wrong"))
+                .toList();
+        assertEquals(certain, places(refused, "MUSTER-112[18] "));
     }
 
     @Test
     void aWriteThatDependsOnItsNodeIsReported() {
         List<String> found = deploy(
                 Map.of("muster.checks.determinism", "warn", "muster.release", "off"), LocalValueBeans.Diverging.class);
-        assertEquals(divergingWrites(), places(found, "MUSTER-112[28] "), () -> String.join("\n", found));
+        assertEquals(divergingWrites(), places(found, "MUSTER-112[18] "), () -> String.join("\n", found));
         assertHas(found, "uses the @ConfigProperty Settings.bonus in Diverging.property -> Settings.bonus, which");
         assertHas(
                 found,
@@ -42,12 +44,12 @@ class LocalValueCheckTest {
     }
 
     @Test
-    void underStrictItIsRefusedUnlessTheKeyLowersErrors() {
-        List<String> refused = refusal(STRICT, LocalValueBeans.Diverging.class);
+    void itIsRefusedUnlessTheKeyLowersErrors() {
+        List<String> refused = refusal(NO_RELEASES, LocalValueBeans.Diverging.class);
         assertEquals(divergingWrites(), places(refused, "MUSTER-112[18] "));
         List<String> warned = deploy(
                 Map.of("muster.release", "off", "muster.checks.determinism", "warn"), LocalValueBeans.Diverging.class);
-        assertEquals(divergingWrites(), places(warned, "MUSTER-112[28] "));
+        assertEquals(divergingWrites(), places(warned, "MUSTER-112[18] "));
     }
 
     @Test
@@ -67,7 +69,7 @@ class LocalValueCheckTest {
     @Test
     void aPropertyFromTheConstructorIsReportedAsOneInAFieldIs() {
         assertHas(
-                refusal(STRICT, LocalValueBeans.Limited.class),
+                refusal(NO_RELEASES, LocalValueBeans.Limited.class),
                 "MUSTER-1128 Limited.use(): uses the @ConfigProperty limit of Limited through Limited.limit");
     }
 
@@ -80,14 +82,17 @@ class LocalValueCheckTest {
 
     @Test
     void aCalendarIsReportedUnlessItsTimeIsSet() {
-        assertEquals(List.of("Dated.fromNow"), places(refusal(Map.of(), LocalValueBeans.Dated.class), "MUSTER-1128 "));
+        // Both take the default zone.
+        assertEquals(
+                List.of("Dated.fromNow", "MUSTER-1122 Dated.from"),
+                places(refusal(Map.of(), LocalValueBeans.Dated.class), "MUSTER-1128 "));
     }
 
     @Test
     void aChangeOfAnArgumentIsReportedUnlessTheWriteReturnsAValue() {
         assertEquals(
                 List.of("Numbering.persist"),
-                places(deploy(RELEASES, LocalValueBeans.Numbering.class), "MUSTER-1131 "));
+                places(refusal(RELEASES, LocalValueBeans.Numbering.class), "MUSTER-1131 "));
     }
 
     @Test

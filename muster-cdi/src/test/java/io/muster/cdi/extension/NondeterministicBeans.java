@@ -232,7 +232,7 @@ final class NondeterministicBeans {
         }
     }
 
-    @DeterminismReviewed("the variable is the same on all nodes")
+    @DeterminismReviewed("MUSTER-1122: the variable is the same on all nodes")
     static class Region {
         static String name() {
             return System.getenv("REGION");
@@ -242,7 +242,7 @@ final class NondeterministicBeans {
     @Replicated
     public static class Reviewed extends Shop {
         @Write
-        @DeterminismReviewed("a test of the annotation")
+        @DeterminismReviewed("MUSTER-1121: a test of the annotation")
         public void method(String id) {
             counts.computeIfAbsent(id, key -> Ids.next().length());
         }
@@ -262,7 +262,7 @@ final class NondeterministicBeans {
             names.add(Region.name() + Ids.next());
         }
 
-        @DeterminismReviewed("a test of the annotation")
+        @DeterminismReviewed("MUSTER-1121: a test of the annotation")
         private static Supplier<Long> ticker() {
             return System::nanoTime;
         }

@@ -368,7 +368,7 @@ class ProblemCatalogueTest {
     }
 
     @Test
-    void interceptorThatABeansXmlMayEnableIsAWarning() {
+    void interceptorThatABeansXmlMayEnableIsRefused() {
         Problems problems = new Problems();
         List<AnnotatedType<?>> withoutPriority = List.of(
                 manager.createAnnotatedType(MethodMistakes.NoPriority.class),
@@ -381,12 +381,11 @@ class ProblemCatalogueTest {
                 .orElseThrow();
         InterceptorCheck check = new InterceptorCheck(manager, withoutPriority, problems);
         deployment.beans().forEach(check::check);
-        List<String> found = problems.warnings();
+        List<String> found = problems.rejection().orElseThrow().problems();
         assertEquals(1, found.size(), () -> String.join("\n", found));
         assertTrue(
                 found.get(0)
                         .startsWith("MUSTER-1017 BoundWrite: has a binding of the interceptor NoPriority for put(),"),
                 () -> found.get(0));
-        assertTrue(problems.rejection().isEmpty());
     }
 }

@@ -149,7 +149,7 @@ class UniResultsTest {
 
     @Test
     void aFailureKeepsItsClassAndRollsBack() {
-        try (Container container = Container.with(Map.of("muster.checks.determinism", "strict"), Guests.class)) {
+        try (Container container = Container.with(Map.of("muster.checks.determinism", "error"), Guests.class)) {
             Guests guests = container.get(Guests.class);
             List<String> before = await(guests.all());
             assertEquals(1, await(guests.add("a")));
@@ -166,7 +166,7 @@ class UniResultsTest {
 
     @Test
     void aWriteAsTheArgumentOfAnOperatorIsReportedAndTheRemedyWorks() {
-        Map<String, String> strict = Map.of("muster.checks.determinism", "strict");
+        Map<String, String> strict = Map.of("muster.checks.determinism", "error");
         String problems = assertThrows(
                         RuntimeException.class, () -> Container.with(strict, Guests.class, EagerDoor.class)
                                 .close())
@@ -199,7 +199,7 @@ class UniResultsTest {
     @Test
     void theDeploymentChecksThePipeline() {
         String problems = assertThrows(RuntimeException.class, () -> Container.with(
-                                Map.of("muster.checks.determinism", "strict"), Mistakes.class)
+                                Map.of("muster.checks.determinism", "error"), Mistakes.class)
                         .close())
                 .getMessage();
         for (String method : List.of("late", "stamp", "sneak", "pass", "staged")) {

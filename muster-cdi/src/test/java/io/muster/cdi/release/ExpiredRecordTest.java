@@ -3,6 +3,7 @@ package io.muster.cdi.release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.Replayable;
+import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ class ExpiredRecordTest {
     private static volatile boolean late;
 
     @Replicated("Offers")
+    @DeterminismReviewed("MUSTER-1209: the test lets the record expire")
     public static class Expiring {
         public record Offer(Instant until) {
             public Offer {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Replayable;
+import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import java.nio.file.Path;
@@ -112,6 +113,7 @@ class LoadableStateTest {
     }
 
     @Replicated
+    @DeterminismReviewed("MUSTER-1137: the test needs a state that cannot be saved")
     public static class Empty {
         private Handle user;
 

@@ -6,6 +6,7 @@ import io.muster.cdi.CallOptions;
 import io.muster.cdi.ClusterEntity;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.ClusterSingleton;
+import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.EventsMissed;
 import io.muster.cdi.Job;
 import io.muster.cdi.Read;
@@ -107,6 +108,7 @@ final class Shop {
         @Named("prices")
         ReplicatedMap<String, Integer> prices;
 
+        @DeterminismReviewed("MUSTER-1136: the test needs a write at the start")
         void start(@Observes Startup event, Locks locks) {
             starts++;
             Held held = locks.lock("setup").tryAcquire().orElseThrow();

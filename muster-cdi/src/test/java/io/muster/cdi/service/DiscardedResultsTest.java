@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.cdi.Activity;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.Container;
+import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.TopicConsumer;
@@ -98,6 +99,7 @@ class DiscardedResultsTest {
     }
 
     @Replicated
+    @DeterminismReviewed("MUSTER-1138: the result is empty on every node")
     public static class LazyBean {
         @Write
         public Multi<Void> write() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ClusterEvent;
 import io.muster.cdi.Activity;
+import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.spi.ContextCarrier;
@@ -69,6 +70,7 @@ class FailedStartTest {
     }
 
     @Dependent
+    @DeterminismReviewed("MUSTER-1136: the test needs a write at the start")
     static class WritingCarrier extends Carrier {
         @Inject
         Starts starts;

@@ -108,12 +108,14 @@ class RewoundBeansTest {
         }
 
         @ApplyBatch
+        @DeterminismReviewed("MUSTER-1606: the test has no store to rebuild")
         void flush() {
             EFFECTS.add("hook");
         }
     }
 
     @Replicated
+    @DeterminismReviewed("MUSTER-1601: each node rings")
     public static class Bell {
         @Inject
         Event<Card> event;
@@ -223,7 +225,7 @@ class RewoundBeansTest {
         Event<Card> event;
 
         @Write
-        @DeterminismReviewed("each node rings")
+        @DeterminismReviewed("MUSTER-1601: each node rings")
         public void ring() {
             event.fire(new Card("", ""));
         }

@@ -11,6 +11,7 @@ import io.muster.cdi.Warnings;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -70,7 +71,7 @@ class RunNowTest {
             return "nothing";
         }
 
-        @DeterminismReviewed("a payout is idempotent")
+        @DeterminismReviewed("MUSTER-1619: a payout is idempotent")
         void reviewed() {
             payouts.pay();
         }
@@ -85,7 +86,8 @@ class RunNowTest {
     @Test
     void eachDirectCallIsReportedWithItsTrigger() {
         try (Warnings warnings = new Warnings()) {
-            Container.of(Payouts.class, Desk.class).close();
+            Container.with(Map.of("muster.checks.determinism", "warn"), Payouts.class, Desk.class)
+                    .close();
             List<String> found = warnings.with("MUSTER-1619");
             assertEquals(
                     List.of("Desk.anonymous", "Desk.byInterface", "Desk.direct", "Desk.lambda", "Desk.reference"),

@@ -103,7 +103,7 @@ class WorkflowBindingTest {
     }
 
     @Workflow
-    @DeterminismReviewed("reaches the check at run time")
+    @DeterminismReviewed("MUSTER-1675: reaches the check at run time")
     static class Sneaky implements WorkflowCode<Void, Long> {
         @Inject
         Ledger ledger;

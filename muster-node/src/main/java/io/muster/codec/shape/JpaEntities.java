@@ -43,6 +43,6 @@ public final class JpaEntities {
     private static String warning(Class<?> type) {
         return type.getName() + " is a JPA entity. Muster stores a copy, which is detached and grows stale, and a lazy"
                 + " proxy fails the call. Pass the id, or a record with the fields that are needed. If no database"
-                + " holds it, annotate it with @DeterminismReviewed(\"why\")";
+                + " holds it, annotate it with @DeterminismReviewed(\"" + DeploymentWarnings.JPA_ENTITY + ": why\")";
     }
 }

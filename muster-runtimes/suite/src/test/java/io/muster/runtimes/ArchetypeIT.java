@@ -95,9 +95,14 @@ class ArchetypeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"helidon", "quarkus"})
-    void theBuildOfANewProjectFailsAtAWarning(String runtime) throws Exception {
+    void aNewProjectHasNoFindingAndItsBuildFailsAtOne(String runtime) throws Exception {
         Path project = generate(runtime, runtime + "-checked");
         run(project, "mvn", "-B", "test");
+        assertEquals(
+                List.of(),
+                Files.readAllLines(project.resolve("output.log")).stream()
+                        .filter(line -> line.contains("MUSTER-1"))
+                        .toList());
         Path bean = project.resolve("src/main/java/shop/Stock.java");
         Files.writeString(bean, Files.readString(bean).replace("merge(sku,", "merge(sku.toLowerCase(),"));
         String output = assertThrows(AssertionError.class, () -> run(project, "mvn", "-B", "verify"))

@@ -119,7 +119,7 @@ public final class Machine {
         return unwatched;
     }
 
-    /** Returns the mistakes that strict checks have observed in any start of the application. */
+    /** Returns the mistakes that the checks have observed in any start of the application. */
     public Set<String> failures() {
         if (application != null) {
             failures.addAll(application.failures());

@@ -99,7 +99,7 @@ public class LiteLifecycle {
             }
             MusterLifecycle.validateRejected(reader.model(), container, List.of(), problems);
         }
-        problems.logged().forEach(warning -> LOG.log(Level.WARNING, warning));
+        problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         problems.rejection().ifPresent(rejection -> {
             throw rejection;
         });

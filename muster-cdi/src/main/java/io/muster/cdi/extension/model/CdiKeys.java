@@ -11,12 +11,10 @@ import java.util.Optional;
 public final class CdiKeys implements ModuleKeys {
     private static final KeyDeclarations KEYS = new KeyDeclarations();
 
-    public static final ConfigKey<String> CHECKS_DETERMINISM = KEYS.choice(
-                    "muster.checks.determinism", "error", "warn", "strict", "strict-2")
+    public static final ConfigKey<String> CHECKS_DETERMINISM = KEYS.choice("muster.checks.determinism", "error", "warn")
             .byDefault("error")
-            .describe("Effect of the checks of beans: with `error`, a certain mistake fails the deployment; `warn`"
-                    + " only logs it; with `strict-2`, each unacknowledged warning that can fork or lose data fails the"
-                    + " deployment too. `strict` does that only for the first set of warnings.");
+            .describe("Effect of a finding that can fork or lose data, unless `@DeterminismReviewed` acknowledges it:"
+                    + " `error` fails the deployment, `warn` only logs it.");
 
     public static final ConfigKey<String> SECOND_WRITE = KEYS.choice("muster.idempotency.second-write", "warn", "error")
             .byDefault("warn")
@@ -44,16 +42,6 @@ public final class CdiKeys implements ModuleKeys {
     /** Returns whether a mistake that loses or forks data is only logged. */
     public static boolean onlyWarns(MusterConfig config) {
         return config.get(CHECKS_DETERMINISM).equals("warn");
-    }
-
-    /** Returns whether warnings about the application's code count as errors. */
-    public static boolean isStrict(MusterConfig config) {
-        return config.get(CHECKS_DETERMINISM).startsWith("strict");
-    }
-
-    /** Returns whether the second set of warnings counts as errors too, and a review must name its problems. */
-    public static boolean isStrict2(MusterConfig config) {
-        return config.get(CHECKS_DETERMINISM).equals("strict-2");
     }
 
     @Override

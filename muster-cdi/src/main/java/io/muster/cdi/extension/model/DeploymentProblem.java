@@ -32,10 +32,8 @@ record DeploymentProblem(String code, Severity severity, String where, String wh
         return new DeploymentProblem(code, other, where, text, place, cause);
     }
 
-    /** Returns the message. A review that it proposes names the code. */
     @Override
     public String toString() {
-        return code + " " + where + ": " + what.replace("(\"why\")", "(\"" + code + ": why\")")
-                + (place.isEmpty() ? "" : " (" + place + ")");
+        return code + " " + where + ": " + what + (place.isEmpty() ? "" : " (" + place + ")");
     }
 }

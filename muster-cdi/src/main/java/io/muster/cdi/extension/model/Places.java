@@ -65,6 +65,20 @@ public final class Places {
         return !find(where).isEmpty();
     }
 
+    /**
+     * Returns the declarations on which a review acknowledges the problems of a name. The class stands for a member
+     * that it inherits from a library.
+     */
+    List<AnnotatedElement> reviewable(String where) {
+        return find(where).stream()
+                .map(each -> each.element() instanceof Member member
+                                && !Classes.sameApplication(member.getDeclaringClass(), each.type())
+                        ? each.type()
+                        : each.element())
+                .distinct()
+                .toList();
+    }
+
     /** Returns the place of a name, or an empty string if it means no known class. */
     String locate(String where) {
         List<Declaration> found = find(where);

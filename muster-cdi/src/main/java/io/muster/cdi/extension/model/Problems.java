@@ -25,8 +25,6 @@ import java.util.stream.Stream;
  * one entry, with the highest severity among them. Used only by the deploying thread.
  */
 public final class Problems {
-    private static final Comparator<DeploymentProblem> BY_SEVERITY = Comparator.comparing(DeploymentProblem::severity);
-
     /** The problems that a change of the named type fixes, wherever that type is used. */
     private static final Set<String> OF_TYPES = Set.of(
             DeploymentErrors.SIGNATURE_NOT_ENCODABLE,
@@ -53,26 +51,14 @@ public final class Problems {
             DeploymentWarnings.VALUE_NOT_STORABLE,
             DeploymentWarnings.UNKNOWN_CALL);
 
-    private static final Set<Severity> WARNINGS = Set.of(Severity.ADVICE, Severity.WARNING_2, Severity.WARNING);
-    private static final Set<Severity> STOPPING = Set.of(Severity.HAZARD, Severity.ERROR);
-
     private final TreeSet<DeploymentProblem> found = new TreeSet<>();
-
-    /** The errors that a review hides without naming them. */
-    private final TreeSet<DeploymentProblem> hidden = new TreeSet<>();
 
     /** The advice that goes before all other messages, by the causes to which it applies. */
     private final Map<String, String> leads = new HashMap<>();
 
     private final Places places;
 
-    /** The mildest severity that stops the deployment, if the problem is in the application's classes. */
-    private Severity failing = Severity.ERROR;
-
-    /** Whether a review covers only the problems that it names. */
-    private boolean exactReviews;
-
-    /** Whether a hazard counts as a warning. */
+    /** Whether only errors stop the deployment. */
     private boolean onlyWarns;
 
     public Problems() {
@@ -83,48 +69,33 @@ public final class Problems {
         this.places = places;
     }
 
-    /** Applies the strictness of a configuration, also to the problems so far. */
+    /** Applies {@code muster.checks.determinism}, also to the problems so far. */
     public void configure(MusterConfig config) {
-        exactReviews = CdiKeys.isStrict2(config);
         onlyWarns = CdiKeys.onlyWarns(config);
-        if (CdiKeys.isStrict(config)) {
-            failing = exactReviews ? Severity.WARNING_2 : Severity.WARNING;
-        }
-        List<DeploymentProblem> earlier =
-                Stream.concat(found.stream(), hidden.stream()).toList();
-        found.clear();
-        hidden.clear();
-        earlier.forEach(this::add);
     }
 
-    /** Returns a copy for another run of a check. It raises no severity, and accepts only exact reviews. */
+    /** Returns a copy for another run of a check. */
     Problems trial() {
         Problems trial = new Problems(places);
         trial.found.addAll(found);
-        trial.exactReviews = true;
         return trial;
     }
 
-    /** Returns the codes of the problems that only a trial has found, and that a review may not hide in silence. */
+    /** Returns the codes of the problems that only a trial has found. */
     Set<String> hiddenCodes(Problems trial) {
         return onlyIn(trial).map(DeploymentProblem::code).collect(Collectors.toSet());
     }
 
     /** Adds those problems, if they have one of some codes. */
     void addHidden(Problems trial, Collection<String> codes) {
-        onlyIn(trial)
-                .filter(each -> codes.contains(each.code()))
-                .toList()
-                .forEach(exactReviews ? this::add : hidden::add);
+        onlyIn(trial).filter(each -> codes.contains(each.code())).toList().forEach(this::add);
     }
 
     private Stream<DeploymentProblem> onlyIn(Problems trial) {
         Function<DeploymentProblem, List<String>> key =
                 each -> List.of(each.code(), each.where(), each.place(), each.cause());
         Set<List<String>> known = found.stream().map(key).collect(Collectors.toSet());
-        return trial.found.stream()
-                .filter(each -> exactReviews || !WARNINGS.contains(each.severity()))
-                .filter(each -> !known.contains(key.apply(each)));
+        return trial.found.stream().filter(each -> !known.contains(key.apply(each)));
     }
 
     /** Returns the classes of the application. Add a class before its problems, so that they get their lines. */
@@ -137,7 +108,7 @@ public final class Problems {
         report(Severity.ERROR, code, where, what, "", cause(code, where, what));
     }
 
-    /** Reports a problem that is only logged, unless {@code @DeterminismReviewed} acknowledges it. */
+    /** Reports a problem that {@code @DeterminismReviewed} can acknowledge; see {@link Severity#WARNING}. */
     public void warning(String code, String where, String what) {
         report(Severity.WARNING, code, where, what, "", cause(code, where, what));
     }
@@ -172,19 +143,20 @@ public final class Problems {
     }
 
     private void add(DeploymentProblem problem) {
-        String where = problem.where();
-        if (problem.severity() == Severity.ERROR) {
+        if (problem.severity() == Severity.ERROR
+                || !places.isAcknowledged(problem.where(), Reviews.naming(problem.code()))) {
             found.add(problem);
-        } else if (onlyWarns && problem.severity() == Severity.HAZARD) {
-            add(problem.with(Severity.WARNING, problem.what()));
-        } else if (!places.isAcknowledged(where, exactReviews ? Reviews.naming(problem.code()) : Reviews.ALL)) {
-            // A warning about a property is no mistake in the code.
-            boolean fails = problem.severity().compareTo(failing) >= 0 && places.isKnown(where);
-            found.add(fails ? problem.with(Severity.ERROR, problem.what()) : problem);
-        } else if (problem.severity() == Severity.HAZARD
-                && !places.isAcknowledged(where, Reviews.naming(problem.code()))) {
-            hidden.add(problem);
         }
+    }
+
+    private boolean stops(DeploymentProblem problem) {
+        return switch (problem.severity()) {
+            case ADVICE -> false;
+            // A warning about a property is no mistake in the code.
+            case WARNING -> !onlyWarns && places.isKnown(problem.where());
+            case HAZARD -> !onlyWarns;
+            case ERROR -> true;
+        };
     }
 
     /** Adds the errors and warnings of the configuration. */
@@ -222,40 +194,34 @@ public final class Problems {
         return found.isEmpty();
     }
 
+    /** Returns the problems that are only logged. */
     public List<String> warnings() {
-        return entries(found, WARNINGS);
+        return entries(false);
     }
 
-    /** Returns what the deployment logs: the warnings, and the errors that a review hides without naming them. */
-    public List<String> logged() {
-        return Stream.concat(
-                        warnings().stream(),
-                        entries(hidden, STOPPING).stream()
-                                .map(each ->
-                                        each + ". A @DeterminismReviewed hides this error without naming its number"))
-                .toList();
-    }
-
-    /** Returns the exception that lists all errors and hazards, or empty if there are none. */
+    /** Returns the exception that lists all problems that stop the deployment, or empty if there are none. */
     public Optional<DeploymentRejectedException> rejection() {
-        return found.stream().anyMatch(problem -> STOPPING.contains(problem.severity()))
-                ? Optional.of(new DeploymentRejectedException(entries(found, STOPPING)))
+        return found.stream().anyMatch(this::stops)
+                ? Optional.of(new DeploymentRejectedException(entries(true)))
                 : Optional.empty();
     }
 
-    private List<String> entries(Set<DeploymentProblem> all, Set<Severity> wanted) {
+    private List<String> entries(boolean stopping) {
         Map<String, List<DeploymentProblem>> byCause = new LinkedHashMap<>();
-        all.stream().filter(problem -> !isCovered(problem, all)).forEach(problem -> byCause.computeIfAbsent(
+        found.stream().filter(problem -> !isCovered(problem, found)).forEach(problem -> byCause.computeIfAbsent(
                         problem.cause(), cause -> new ArrayList<>())
                 .add(problem));
+        ReviewLines reviews = new ReviewLines(places, found);
         List<String> entries = new ArrayList<>();
         Set<String> led = new LinkedHashSet<>();
         for (List<DeploymentProblem> same : byCause.values()) {
-            DeploymentProblem worst = Collections.max(same, BY_SEVERITY);
+            DeploymentProblem worst =
+                    Collections.max(same, Comparator.comparing(this::stops).thenComparing(DeploymentProblem::severity));
             String lead = leads.get(worst.cause());
-            if (!wanted.contains(worst.severity())) {
+            if (stops(worst) != stopping) {
                 continue;
             }
+            worst = worst.with(worst.severity(), worst.what() + reviews.advice(worst, same));
             if (lead != null && led.add(lead)) {
                 String what = lead + ". This method " + worst.what();
                 entries.add(led.size() - 1, worst.with(worst.severity(), what) + others(same, worst));

@@ -29,6 +29,18 @@ public final class Reviews {
         return new Reviews(reason -> Stream.of(codes).anyMatch(code -> names(reason, code)));
     }
 
+    /** Returns the codes that the review of a declaration names. */
+    static Stream<String> codes(AnnotatedElement element) {
+        return Stream.ofNullable(element.getAnnotation(DeterminismReviewed.class))
+                .flatMap(review -> NUMBER.matcher(review.value()).results())
+                .map(number -> "MUSTER-" + number.group());
+    }
+
+    /** Returns the annotation that acknowledges some codes, as source text. */
+    public static String line(String codes) {
+        return "@DeterminismReviewed(\"" + codes + ": why\")";
+    }
+
     private static boolean names(String reason, String code) {
         return NUMBER.matcher(reason).results().anyMatch(number -> code.endsWith("-" + number.group()));
     }

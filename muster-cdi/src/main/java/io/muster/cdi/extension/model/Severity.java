@@ -4,9 +4,7 @@ package io.muster.cdi.extension.model;
 public enum Severity {
     /** The problem can neither fork nor lose data. It is always only logged. */
     ADVICE,
-    /** A warning of the second set, which stops the deployment only under {@code strict-2}. */
-    WARNING_2,
-    /** A warning of the first set, which stops the deployment under {@code strict} too. That set never grows. */
+    /** The code may lose or fork data. In a class of the application, that has the effect of a hazard. */
     WARNING,
     /** The code loses or forks data. That stops the deployment, except under {@code warn} or after a review. */
     HAZARD,

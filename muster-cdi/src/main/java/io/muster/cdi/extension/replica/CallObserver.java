@@ -63,9 +63,6 @@ public final class CallObserver {
     /** The groups in which a review accepts changes outside of writes. */
     private final Set<String> exempt;
 
-    /** Whether such a change fails a test, and not only gets listed. */
-    private final boolean failsBetweenCalls;
-
     /** Copies the result of a read, as its caller gets it. */
     public interface Copier {
         /** Returns a supplier of the copy. */
@@ -75,15 +72,11 @@ public final class CallObserver {
     private CallObserver(Deployment deployment, ReplicaInstances plain) {
         this.groups = deployment.byGroup();
         this.plain = plain;
-        this.fails = deployment.config().preset() == Preset.TESTING && CdiKeys.isStrict(deployment.config());
-        boolean exact = CdiKeys.isStrict2(deployment.config());
-        this.reviews = exact
-                ? Reviews.naming(
-                        DeploymentErrors.READ_CHANGES_STATE,
-                        DeploymentErrors.COPY_CHANGED,
-                        DeploymentWarnings.VALUE_NOT_STORABLE)
-                : Reviews.ALL;
-        this.failsBetweenCalls = fails && exact;
+        this.fails = deployment.config().preset() == Preset.TESTING && !CdiKeys.onlyWarns(deployment.config());
+        this.reviews = Reviews.naming(
+                DeploymentErrors.READ_CHANGES_STATE,
+                DeploymentErrors.COPY_CHANGED,
+                DeploymentWarnings.VALUE_NOT_STORABLE);
         Reviews ofChanges = Reviews.naming(DeploymentErrors.CHANGE_OUTSIDE_WRITE);
         this.exempt = deployment.beans().stream()
                 .filter(bean -> Stream.of(
@@ -95,8 +88,7 @@ public final class CallObserver {
                         .anyMatch(ofChanges::covers))
                 .map(ReplicatedBean::group)
                 .collect(Collectors.toSet());
-        this.copies = new CopyObserver(
-                message -> add(message, message), exact ? Reviews.naming(DeploymentErrors.COPY_CHANGED) : Reviews.ALL);
+        this.copies = new CopyObserver(message -> add(message, message), Reviews.naming(DeploymentErrors.COPY_CHANGED));
     }
 
     /** Returns the observer of an application, or null in production. */
@@ -114,11 +106,12 @@ public final class CallObserver {
 
     /** Returns the findings if they must fail a test. */
     public List<String> failures() {
-        return findings().stream().filter(this::failsTest).toList();
+        return fails ? findings().stream().map(CallObserver::failure).toList() : List.of();
     }
 
-    private boolean failsTest(String finding) {
-        return finding.startsWith(DeploymentErrors.CHANGE_OUTSIDE_WRITE) ? failsBetweenCalls : fails;
+    private static String failure(String finding) {
+        return finding + ". This fails the test. If it is safe, annotate the bean's method with "
+                + Reviews.line(finding.split(" ", 2)[0]);
     }
 
     /** Runs a read under the shared lock, and returns a supplier of the copy of its result. */
@@ -243,7 +236,7 @@ public final class CallObserver {
         add(field, DeploymentWarnings.VALUE_NOT_STORABLE + " " + method.where() + ": has left a state that " + fault);
     }
 
-    /** Called on the caller's thread before a write, which an earlier finding of a strict test prevents. */
+    /** Called on the caller's thread before a write, which an earlier finding of a test prevents. */
     public void beforeWrite(@Nullable Object[] arguments) {
         copies.onWrite(arguments);
         copies.onCall(fails);
@@ -253,7 +246,7 @@ public final class CallObserver {
     /**
      * Called on the caller's thread after a write or read has returned.
      *
-     * @throws IllegalStateException in a strict test, once for each finding
+     * @throws IllegalStateException in a test, once for each finding
      */
     public void afterCall(ReplicatedBean<?> bean, BeanMethod method, @Nullable Object result) {
         boolean read = method instanceof BeanMethod.ReadMethod;
@@ -270,7 +263,7 @@ public final class CallObserver {
     private void failAt(Predicate<String> relevant) {
         for (String finding : List.copyOf(unthrown)) {
             if (relevant.test(finding) && unthrown.remove(finding)) {
-                throw new IllegalStateException(finding + ". This fails the test, because the checks are strict");
+                throw new IllegalStateException(failure(finding));
             }
         }
     }
@@ -311,7 +304,7 @@ public final class CallObserver {
     private void add(String cause, String message) {
         if (findings.size() < FINDINGS_MAX && findings.putIfAbsent(cause, message) == null) {
             LOG.log(Level.WARNING, message);
-            if (failsTest(message)) {
+            if (fails) {
                 unthrown.add(message);
             }
         }

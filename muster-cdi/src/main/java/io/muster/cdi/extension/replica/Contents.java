@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -47,6 +48,9 @@ final class Contents {
 
     /** The objects that hold the values. */
     final Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The objects by field. A copy need not share what two fields of the original share. */
+    private final Map<String, Set<Object>> visited = new HashMap<>();
 
     private int size;
 
@@ -85,7 +89,9 @@ final class Contents {
         if (value instanceof Enum || (Classes.isOfJdk(value.getClass()) && isScalar(value))) {
             // The text also captures a mutable value, such as an AtomicLong.
             values.add(new Part(part.field(), value instanceof Enum<?> constant ? constant.name() : value.toString()));
-        } else if (objects.add(value)) {
+        } else if (visited.computeIfAbsent(part.field(), any -> Collections.newSetFromMap(new IdentityHashMap<>()))
+                .add(value)) {
+            objects.add(value);
             parts(part.field(), value).forEach(inner -> add(inner, depth + 1));
         }
     }

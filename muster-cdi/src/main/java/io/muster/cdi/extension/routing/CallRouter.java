@@ -16,6 +16,7 @@ import io.muster.cdi.extension.model.BeanMethod.ReadMethod;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.model.Reviews;
 import io.muster.cdi.extension.model.Roles;
 import io.muster.cdi.extension.model.Stages;
 import io.muster.cdi.extension.model.StartupCalls;
@@ -459,7 +460,8 @@ public final class CallRouter {
                                         + " calls code that may use the request of its caller."
                                         + " This node cannot copy the state,"
                                         + " so the read runs on another node, without that request. Pass such values as"
-                                        + " arguments, or annotate the read with @DeterminismReviewed(\"why\")");
+                                        + " arguments, or annotate the read with "
+                                        + Reviews.line(DeploymentWarnings.UNKNOWN_CALL));
             }
         }
 

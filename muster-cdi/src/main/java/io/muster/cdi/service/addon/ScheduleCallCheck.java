@@ -6,6 +6,8 @@ import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Overrides;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codes.DeploymentWarnings;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.BeanContainer;
@@ -36,6 +38,8 @@ final class ScheduleCallCheck {
             Overrides overrides = new Overrides(bean);
             return overrides.declared().stream()
                     .filter(method -> method.isAnnotationPresent(ClusterScheduled.class)
+                            // Writes cannot overlap.
+                            && !(WriteAnnotations.isWrite(method) && Stereotypes.isReplicated(bean))
                             && overrides.implementation(method).equals(method))
                     .map(method -> new Scheduled(
                             bean,

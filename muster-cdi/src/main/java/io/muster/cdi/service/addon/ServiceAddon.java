@@ -74,6 +74,10 @@ public final class ServiceAddon implements Addon {
         WorkflowCodeCheck.check(beans, container, problems);
         ScheduleCallCheck.check(beans, container, problems);
         TransactionCheck.check(beans, container, problems);
+        if (!Boolean.parseBoolean(
+                property("quarkus.quartz.clustered").orElse("").strip())) {
+            TimerCheck.check(beans, container, problems);
+        }
     }
 
     @Override

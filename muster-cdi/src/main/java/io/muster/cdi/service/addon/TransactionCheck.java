@@ -173,15 +173,13 @@ final class TransactionCheck {
         String where = type.getSimpleName() + "." + method.replaceAll("^lambda\\$|\\$.*", "");
         problems.places().add(type);
         problems.report(
-                Severity.WARNING_2,
+                Severity.WARNING,
                 DeploymentWarnings.ENQUEUE_IN_TRANSACTION,
                 where,
                 "calls " + call.owner().getSimpleName() + "." + name + " inside "
                         + (where.equals(origin) ? "its transaction" : "the transaction of " + origin)
                         + ", so the work can begin before the commit, and also runs after a rollback. Inject"
-                        + " io.muster.service.outbox.Outbox, and " + remedy(name)
-                        + ". To accept this, annotate the method with @DeterminismReviewed(\""
-                        + DeploymentWarnings.ENQUEUE_IN_TRANSACTION + ": why\")",
+                        + " io.muster.service.outbox.Outbox, and " + remedy(name),
                 "",
                 DeploymentWarnings.ENQUEUE_IN_TRANSACTION + where + name);
     }

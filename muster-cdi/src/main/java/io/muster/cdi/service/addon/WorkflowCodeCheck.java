@@ -8,6 +8,7 @@ import io.muster.cdi.Activity;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Reviews;
+import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.flow.CallChain;
 import io.muster.cdi.extension.validation.flow.InjectedBeans;
@@ -66,8 +67,9 @@ final class WorkflowCodeCheck {
                 new ReceiverWalk(injected::of, this::inspect, this::follow).from(workflow, run);
             }
         }
-        findings.forEach(text ->
-                problems.error(DeploymentErrors.NONDETERMINISTIC_WORKFLOW, workflow.getSimpleName() + ".run", text));
+        problems.places().add(workflow);
+        findings.forEach(text -> problems.report(
+                Severity.HAZARD, DeploymentErrors.NONDETERMINISTIC_WORKFLOW, workflow.getSimpleName() + ".run", text));
     }
 
     private boolean reviewed(Executable code) {

@@ -14,7 +14,6 @@ import io.muster.cdi.extension.validation.flow.Heap;
 import io.muster.cdi.extension.validation.flow.InjectedConstructor;
 import io.muster.cdi.extension.validation.flow.InjectedValues;
 import io.muster.cdi.extension.validation.flow.LocalFields;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
@@ -138,7 +137,8 @@ final class CallerCheck {
             new LocatorCheck(flow, method, where, certain, problems).run();
         } catch (IOException | RuntimeException | LinkageError e) {
             if (!flow.trace().calls.isEmpty()) {
-                problems.warning(
+                problems.report(
+                        Severity.ADVICE,
                         DeploymentWarnings.NOT_ANALYZED,
                         where,
                         "is not checked for changes of copies because the analysis failed: " + e
@@ -199,7 +199,7 @@ final class CallerCheck {
                             effect.where(),
                             "changes its argument by " + fill.operation()
                                     + ". The argument is a copy, and no caller was found that could be checked."
-                                    + " Return the changed object or value" + Remedies.ACCEPT,
+                                    + " Return the changed object or value",
                             "",
                             effect.where() + fill));
         }

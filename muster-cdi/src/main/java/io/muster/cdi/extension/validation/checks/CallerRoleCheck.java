@@ -16,7 +16,6 @@ import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.JdkModel;
 import io.muster.cdi.extension.validation.flow.LocalFields;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.codes.DeploymentWarnings;
 import jakarta.annotation.PostConstruct;
@@ -54,10 +53,10 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
             "jakarta.servlet.ServletContextEvent");
 
     private static final String SEED = ", so every node repeats it at every start, and deleted data returns. Create the"
-            + " first state in the constructor or a @PostConstruct method of the replicated bean" + Remedies.ACCEPT;
+            + " first state in the constructor or a @PostConstruct method of the replicated bean";
 
     private static final String TIMER = " from a timer, which fires on every node. Remove the timer, and annotate a"
-            + " public method with @ClusterScheduled(every = ..), which fires once in the cluster" + Remedies.ACCEPT;
+            + " public method with @ClusterScheduled(every = ..), which fires once in the cluster";
 
     private static final String RESUBSCRIBES = "retry";
     private static final Set<String> RECOVERS =
@@ -66,7 +65,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
     private static final String RETRY = "org.eclipse.microprofile.faulttolerance.Retry";
     private static final String STALE =
             ". Each node has its own cache, which the writes of other nodes do not invalidate."
-                    + " Remove the annotation; for a fast read, use @Read(Consistency.LOCAL)" + Remedies.ACCEPT;
+                    + " Remove the annotation; for a fast read, use @Read(Consistency.LOCAL)";
 
     /** Checks a write or read of a replicated bean. */
     void inBean(BeanEffects.Effect effect) {
@@ -103,7 +102,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
         if (repeatable && runsAtStart(type, method)) {
             String advice = isPeriodic(flow, call.site()) ? TIMER : " at startup" + SEED;
             problems.report(
-                    observesStart(type, method) ? Severity.WARNING : Severity.WARNING_2,
+                    Severity.WARNING,
                     DeploymentWarnings.WRITE_AT_START,
                     where,
                     "calls the write " + callee + advice,
@@ -119,7 +118,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                     "has @Retry and calls the write " + callee
                             + ". Each attempt is a new write, so one request can be applied several times. Move"
                             + " @Retry and @Timeout to the write, or call it inside CallOptions.key(key) with a key"
-                            + " that is a parameter of this method" + Remedies.ACCEPT);
+                            + " that is a parameter of this method");
         }
         if (call.effect().write()) {
             List<Site> path = call.site().path();
@@ -129,12 +128,12 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                     .filter(at -> isResubscribed(flow, path.get(at)) || isSecondAttempt(flow, path.get(at), call))
                     .findFirst()
                     .ifPresent(at -> problems.report(
-                            Severity.WARNING_2,
+                            Severity.WARNING,
                             DeploymentWarnings.RETRIED_WRITE,
                             where,
                             "repeats the write " + callee + " after a failure of its pipeline. Each attempt is a new"
                                     + " write, so one request can be applied several times. Put CallOptions.key(key)"
-                                    + " around the write itself, with the same key in each attempt" + Remedies.ACCEPT,
+                                    + " around the write itself, with the same key in each attempt",
                             flow.sites().place(call.site()),
                             DeploymentWarnings.RETRIED_WRITE + where));
         }
@@ -146,7 +145,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                     DeploymentWarnings.LIVENESS_NEEDS_QUORUM,
                     "is a liveness check and calls " + callee
                             + ", which can fail without a quorum, so the surviving nodes would be restarted. Replace"
-                            + " @Liveness by @Readiness" + Remedies.ACCEPT);
+                            + " @Liveness by @Readiness");
         }
     }
 

@@ -11,7 +11,6 @@ import io.muster.cdi.extension.validation.flow.CallChain.Site;
 import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.Heap;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.cdi.extension.validation.flow.Value;
@@ -58,7 +57,7 @@ record ComparatorCheck(ReplicatedBean<?> bean, DataFlow flow, String where, Seve
                             where,
                             "puts a collection with a custom comparator into " + field.id()
                                     + ", so every snapshot would fail. Let its elements implement Comparable, or wrap"
-                                    + " it in a class whose field initializer creates it" + Remedies.ACCEPT,
+                                    + " it in a class whose field initializer creates it",
                             flow.sites().place(made.site()),
                             "comparator at " + Sites.id(made.site()));
                 }

@@ -8,7 +8,6 @@ import io.muster.cdi.extension.validation.flow.CallChain.Site;
 import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.Heap;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.cdi.extension.validation.flow.Trace.Call;
@@ -61,7 +60,8 @@ record CopyCheck(
         for (HeapObject object : change.target().objects()) {
             boolean result = call.returnsState(object);
             if ((result || (sites.precedes(call.site(), change.site()) && isKept(call, object)))
-                    && !isSaved(call, change, object)) {
+                    && !isSaved(call, change, object)
+                    && !isUndo(change, object)) {
                 boolean dropped = !isHandedOn(call, change, object)
                         && reads(change, object).findAny().isEmpty()
                         && !TAKES.matcher(change.operation()).matches();
@@ -75,6 +75,18 @@ record CopyCheck(
                                 + " @Replicated method, or pass the changed object to one");
             }
         }
+    }
+
+    /** Returns whether a caller that gives up removes what it has added itself. */
+    private boolean isUndo(Change change, HeapObject object) {
+        return change.operation().matches("\\w+\\.remove(First|Last)?")
+                && sites.leadsToThrow(change.site())
+                && stores(object, change.slot())
+                        .filter(added -> added.operation().matches("\\w+\\.(add|put)\\w*"))
+                        // The removal may be in an exception handler, to which no jump leads.
+                        .anyMatch(added ->
+                                added.site().chain().equals(change.site().chain())
+                                        && added.site().index() < change.site().index());
     }
 
     /** Returns whether a write stores an object, as an argument, as a part of one, or as an element of one. */
@@ -292,6 +304,6 @@ record CopyCheck(
     }
 
     private void report(Severity severity, String code, Site site, String text) {
-        problems.report(severity, code, where, text + Remedies.ACCEPT, sites.place(site), code + Sites.id(site));
+        problems.report(severity, code, where, text, sites.place(site), code + Sites.id(site));
     }
 }

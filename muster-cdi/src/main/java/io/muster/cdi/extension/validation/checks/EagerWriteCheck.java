@@ -6,7 +6,6 @@ import io.muster.cdi.extension.model.Stages;
 import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.JdkModel;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.codes.DeploymentWarnings;
@@ -45,8 +44,7 @@ record EagerWriteCheck(DataFlow flow, String where, Problems problems) {
                         where,
                         "passes the Uni of " + write.effect().where() + " to " + operator.name()
                                 + ". The call starts the write, even if the pipeline never reaches this step."
-                                + " Pass () -> ... instead, and use chain(() -> ...) in place of replaceWith"
-                                + Remedies.ACCEPT,
+                                + " Pass () -> ... instead, and use chain(() -> ...) in place of replaceWith",
                         flow.sites().place(write.site()),
                         Sites.id(write.site()) + operator.name());
             }

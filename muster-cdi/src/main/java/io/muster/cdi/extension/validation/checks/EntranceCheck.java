@@ -18,7 +18,6 @@ import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.JdkModel;
 import io.muster.cdi.extension.validation.flow.LocalFields;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.cdi.extension.validation.flow.Value;
 import io.muster.codec.type.TypeVariables;
@@ -289,14 +288,13 @@ record EntranceCheck(
             return false;
         }
         problems.report(
-                isCertain ? certain : Severity.WARNING_2,
+                isCertain ? certain : Severity.WARNING,
                 DeploymentErrors.CHANGE_OUTSIDE_WRITE,
                 where,
                 "hands " + fault + " to " + handover.to() + ". "
                         + (isCertain ? "Each node would change" : "If that is used later, each node can change")
                         + " its own replica, outside the log. "
-                        + (changes.isEmpty() ? "Pass a copy" : handover.remedy())
-                        + Remedies.ACCEPT,
+                        + (changes.isEmpty() ? "Pass a copy" : handover.remedy()),
                 flow.sites().place(site),
                 "handover at " + flow.sites().place(site) + site.chain().type().getName()
                         + site.chain().method());

@@ -12,7 +12,6 @@ import io.muster.cdi.extension.validation.flow.DataFlow.Findings;
 import io.muster.cdi.extension.validation.flow.Heap;
 import io.muster.cdi.extension.validation.flow.Nondeterminism;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
@@ -68,7 +67,7 @@ record FindingReporter(
                         DeploymentWarnings.UNKNOWN_CALL,
                         where,
                         "is a read and passes state to " + source.what() + " in " + source.chain()
-                                + ", which may change one replica only. Pass a copy" + Remedies.ACCEPT);
+                                + ", which may change one replica only. Pass a copy");
             }
         }
     }
@@ -190,16 +189,14 @@ record FindingReporter(
                 code,
                 table.where(method),
                 "uses " + source.what() + " in " + source.chain() + consequence + ". "
-                        + source.fix().remedy() + Remedies.ACCEPT,
+                        + source.fix().remedy(),
                 source.fix().place(),
                 source.cause(severity));
     }
 
     /** Lowers the findings of a read or a task that is told to become a write. They are no mistakes yet. */
     private Severity limited(Severity severity) {
-        Severity limit = table.isWrite(method) || table.isHook(method)
-                ? certain
-                : table.reads().containsValue(method) ? Severity.WARNING : Severity.WARNING_2;
+        Severity limit = table.isWrite(method) || table.isHook(method) ? certain : Severity.WARNING;
         return severity.compareTo(limit) < 0 ? severity : limit;
     }
 
@@ -212,7 +209,7 @@ record FindingReporter(
                                     other.fix().cause().equals(source.fix().cause())
                                             && findings.reached().containsKey(other))) {
                 report(
-                        Severity.WARNING_2,
+                        Severity.WARNING,
                         DeploymentWarnings.NONDETERMINISM,
                         source,
                         ", which can differ between two JVMs and affects " + target);
@@ -237,7 +234,7 @@ record FindingReporter(
                         DeploymentErrors.PASSWORD_IN_LOG,
                         table.where(method),
                         "hashes a password, but the arguments of a write enter the log of every node as they are. Hash"
-                                + " it in the caller, and pass only the hash" + Remedies.ACCEPT,
+                                + " it in the caller, and pass only the hash",
                         "",
                         "password in " + table.where(method));
             }
@@ -253,7 +250,7 @@ record FindingReporter(
                     DeploymentWarnings.THROW_AFTER_CHANGE,
                     table.where(method),
                     late.text() + ". Unlike a transaction, a write keeps the changes before its exception. Check"
-                            + " before the first change, or use @Write(rollback = true)" + Remedies.ACCEPT,
+                            + " before the first change, or use @Write(rollback = true)",
                     late.place(),
                     table.where(method) + late);
         }

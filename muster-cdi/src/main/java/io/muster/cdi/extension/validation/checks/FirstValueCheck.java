@@ -33,15 +33,12 @@ record FirstValueCheck(ReplicatedBean<?> bean, LocalFields local) {
                     .filter(source -> !isExcused(source) && source.kind() != Kind.LOCAL_STATE)
                     .forEach(source -> source.report(
                             found,
-                            source.kind().alwaysDiffers()
-                                    ? severity
-                                    : source.kind().isImplicit() ? Severity.WARNING_2 : Severity.WARNING,
+                            source.kind().alwaysDiffers() ? severity : Severity.WARNING,
                             DeploymentWarnings.LOCAL_DEPENDENCY,
                             FieldModel.name(field),
                             "is state and gets its first value from " + source.what()
                                     + ", which can differ between replicas. Remove muster.release=off, so that"
-                                    + " one node's first state enters the log. If it is safe, annotate the field"
-                                    + " with @DeterminismReviewed(\"why\")"));
+                                    + " one node's first state enters the log"));
         }
     }
 
@@ -71,14 +68,13 @@ record FirstValueCheck(ReplicatedBean<?> bean, LocalFields local) {
                     .filter(source -> source.kind() == Kind.SETTING || source.kind() == Kind.ENVIRONMENT)
                     .findFirst()
                     .ifPresent(source -> problems.report(
-                            Severity.WARNING_2,
+                            Severity.WARNING,
                             DeploymentWarnings.LOCAL_DEPENDENCY,
                             id,
                             "is state that gets its value from " + source.what() + ", and no write changes it. It keeps"
                                     + " the cluster's first value for ever, even if the setting changes. Annotate the"
                                     + " field with @Inject @ConfigProperty(name = ..) in place"
-                                    + " of its assignment, so that it is not state."
-                                    + " If that is intended, annotate it with @DeterminismReviewed(\"why\")",
+                                    + " of its assignment, so that it is not state",
                             source.fix().place(),
                             "setting in " + id));
         }

@@ -11,7 +11,6 @@ import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.Interceptions;
 import io.muster.cdi.extension.validation.flow.Interceptions.Behavior;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.cdi.extension.validation.flow.Trace.BeanCall;
 import io.muster.cdi.extension.validation.flow.Value;
@@ -53,7 +52,7 @@ record GuardCheck(Interceptions container, Severity certain, Problems problems) 
                         code,
                         where,
                         "calls " + call.bean().getSimpleName() + "."
-                                + call.method().getName() + " in " + site.chain() + ", whose " + text + Remedies.ACCEPT,
+                                + call.method().getName() + " in " + site.chain() + ", whose " + text,
                         flow.sites().place(site),
                         where + Sites.id(site) + text);
                 if (container.isReplicated(caller) && container.isReplicated(call.bean())) {

@@ -11,7 +11,6 @@ import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.Heap;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.JdkModel;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.cdi.extension.validation.flow.Trace.Comparison;
@@ -206,13 +205,11 @@ record IdentityCheck(DataFlow flow, String where, Severity certain, Problems pro
         // The JDK shares the boxes of small numbers, so their comparison may work.
         boolean boxed = type.getPackageName().equals("java.lang") && type != String.class && !type.isArray();
         problems.report(
-                always && !boxed && comparison.goal() != Goal.STORE
-                        ? certain
-                        : comparison.goal() == Goal.LOOKUP ? Severity.WARNING : Severity.WARNING_2,
+                always && !boxed && comparison.goal() != Goal.STORE ? certain : Severity.WARNING,
                 DeploymentErrors.COMPARED_BY_IDENTITY,
                 where,
                 "compares instances of " + name + " by identity, with " + comparison.operation() + " in "
-                        + comparison.site().chain() + ". " + reason + ". " + remedy + Remedies.ACCEPT,
+                        + comparison.site().chain() + ". " + reason + ". " + remedy,
                 flow.sites().place(comparison.site()),
                 remedy.startsWith("Give") ? "equals of " + type.getName() : Sites.id(comparison.site()));
     }

@@ -8,7 +8,6 @@ import io.muster.cdi.extension.validation.flow.Heap;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.LocalFields;
 import io.muster.cdi.extension.validation.flow.ReadAnalysis;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codes.DeploymentErrors;
@@ -34,14 +33,15 @@ record KeptResultCheck(DataFlow flow, String where, Problems problems) {
             }
             Set<HeapObject> kept = flow.heap().reachable(held.value(), slot -> !slot.equals(Heap.PARTS));
             for (Trace.Call call : flow.trace().calls) {
-                if (kept.stream().anyMatch(object -> isMutableState(object, call))) {
+                if (kept.stream().anyMatch(object -> isMutableState(object, call))
+                        && !call.effect().takesResult()) {
                     problems.report(
-                            Severity.WARNING_2,
+                            Severity.WARNING,
                             DeploymentErrors.COPY_CHANGED,
                             where,
                             "keeps the result of " + call.effect().where() + " in " + FieldModel.name(held.field())
                                     + ". That is a copy, which misses later writes and loses its own changes. Keep its"
-                                    + " id, and read it from the bean at each use" + Remedies.ACCEPT,
+                                    + " id, and read it from the bean at each use",
                             flow.sites().place(held.site()),
                             "copy in " + held.field());
                 }

@@ -6,7 +6,6 @@ import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.FieldModel.Edit;
 import io.muster.cdi.extension.validation.flow.Nondeterminism;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.codes.DeploymentErrors;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -73,7 +72,7 @@ final class LocalData {
                         "returns data from " + source.what()
                                 + ", which a write changes. No snapshot contains it, so a restart"
                                 + " loses it and replicas can differ. "
-                                + source.fix().remedy() + Remedies.ACCEPT);
+                                + source.fix().remedy());
             }
         }
     }

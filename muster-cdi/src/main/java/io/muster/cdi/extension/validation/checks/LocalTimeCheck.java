@@ -34,8 +34,7 @@ record LocalTimeCheck(BeanEffects effects, Problems problems) {
                             where,
                             "takes a local time in the default zone, but " + write.where() + " takes one in UTC. Write "
                                     + Remedies.localClock()
-                                    + " there, or now(Replayable.clock()) here if times are stored already"
-                                    + Remedies.ACCEPT,
+                                    + " there, or now(Replayable.clock()) here if times are stored already",
                             flow.sites().place(site),
                             "zone at " + Sites.id(site)));
         }

@@ -67,7 +67,7 @@ public final class LocalValueCheck {
     private final Problems problems;
 
     private final boolean releases;
-    private final Severity certain;
+    private final Severity certain = Severity.HAZARD;
     private final LocalData data;
     private final Map<Method, Analysis> analyses = new LinkedHashMap<>();
     private final Set<Field> changedByWrites = new HashSet<>();
@@ -86,7 +86,6 @@ public final class LocalValueCheck {
 
         this.problems = problems;
         this.releases = ReleaseKey.of(deployment.config()).enabled();
-        this.certain = CdiKeys.onlyWarns(deployment.config()) ? Severity.WARNING : Severity.HAZARD;
         this.data = data;
         this.table = new MethodTable(bean.type(), new Problems());
         Set<String> nodeLocal = Set.copyOf(List.of(
@@ -269,8 +268,6 @@ public final class LocalValueCheck {
 
     private void report(Set<Field> written, BeanEffects effects, Deployment deployment, EntranceCheck entrances) {
         List<Method> writes = writes();
-        // Only the initialization that a write or read depends on belongs to the first set of warnings.
-        Set<Class<?>> needed = Set.copyOf(local.unread());
         Set<Method> handing = checkEntrances(entrances);
         analyses.forEach((method, analysis) -> {
             String where = table.where(method);
@@ -293,7 +290,7 @@ public final class LocalValueCheck {
         local.unread().forEach(problems.places()::add);
         local.unread()
                 .forEach(type -> problems.report(
-                        needed.contains(type) ? Severity.WARNING : Severity.WARNING_2,
+                        Severity.WARNING,
                         DeploymentWarnings.NOT_ANALYZED,
                         CallChain.simpleName(type),
                         "has initialization code that is not checked for determinism. Review it yourself"));
@@ -351,7 +348,7 @@ public final class LocalValueCheck {
             }
         } catch (IOException | RuntimeException | LinkageError e) {
             if (!local.unread().contains(bean.javaClass())) {
-                problems.report(Severity.WARNING_2, DeploymentWarnings.NOT_ANALYZED, where, Remedies.unchecked(e));
+                problems.report(Severity.WARNING, DeploymentWarnings.NOT_ANALYZED, where, Remedies.unchecked(e));
             }
         }
         return handing;

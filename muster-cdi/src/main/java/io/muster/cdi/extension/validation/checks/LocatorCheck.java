@@ -68,7 +68,7 @@ record LocatorCheck(DataFlow flow, Method locator, String where, Severity certai
                         where,
                         "is a sub-resource locator that returns a copy of stored data, and a request changes it by "
                                 + change + ", so the change is lost. Replace that resource method by one that calls a"
-                                + " @Replicated method" + Remedies.ACCEPT);
+                                + " @Replicated method");
             }
         } catch (IOException | RuntimeException | LinkageError e) {
             Remedies.reportUnchecked(problems, where, e);

@@ -164,7 +164,8 @@ record ObserverCheck(
         } catch (IOException | RuntimeException | LinkageError e) {
             // The calls that were found so far are checked.
             if (!problems.has(DeploymentWarnings.NOT_ANALYZED, observer.where())) {
-                Remedies.reportUnchecked(problems, observer.where(), e);
+                problems.report(
+                        Severity.ADVICE, DeploymentWarnings.NOT_ANALYZED, observer.where(), Remedies.unchecked(e));
             }
         }
         return flow;
@@ -182,7 +183,7 @@ record ObserverCheck(
                 DeploymentErrors.OBSERVER_WRITES,
                 observer.where(),
                 action + " at an event of " + write.where() + ". Every node does that, and a node that starts without"
-                        + " data does it again. " + remedy + Remedies.ACCEPT,
+                        + " data does it again. " + remedy,
                 place,
                 DeploymentErrors.OBSERVER_WRITES + observer.where());
     }

@@ -10,7 +10,6 @@ import io.muster.cdi.extension.validation.declarations.MethodTable;
 import io.muster.cdi.extension.validation.flow.ApplicationClasses;
 import io.muster.cdi.extension.validation.flow.CallChain;
 import io.muster.cdi.extension.validation.flow.CallChain.Site;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.codes.DeploymentErrors;
 import java.lang.reflect.Method;
@@ -58,7 +57,7 @@ record RollbackCheck(MethodTable table, Method outer, Sites sites, Severity cert
                 certain,
                 DeploymentErrors.ROLLBACK_IGNORED,
                 where,
-                "calls " + callee.member() + ", which has rollback = true, but " + fault + Remedies.ACCEPT,
+                "calls " + callee.member() + ", which has rollback = true, but " + fault,
                 sites.place(path.getLast()),
                 where + fault);
     }

@@ -7,7 +7,6 @@ import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.FieldModel;
 import io.muster.cdi.extension.validation.flow.Heap;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.cdi.extension.validation.flow.Value;
@@ -31,13 +30,13 @@ record StoredBeanCheck(DataFlow flow, String where, Severity certain, Problems p
                 boolean proxy = isProxy(object);
                 if (proxy || object instanceof HeapObject.Bean || bean.isAnnotationPresent(Singleton.class)) {
                     problems.report(
-                            proxy && failsSnapshots(store) ? certain : Severity.WARNING_2,
+                            proxy && failsSnapshots(store) ? certain : Severity.WARNING,
                             DeploymentWarnings.VALUE_NOT_STORABLE,
                             where,
                             "keeps the bean " + bean.getSimpleName() + " in "
                                     + (store.declared() == null ? "a collection" : store.slot())
                                     + " of the stored data, which no snapshot or copy can bring back. Keep only data"
-                                    + " there, and pass the bean to the methods that need it" + Remedies.ACCEPT,
+                                    + " there, and pass the bean to the methods that need it",
                             flow.sites().place(store.site()),
                             "bean at " + Sites.id(store.site()));
                 }
@@ -54,8 +53,7 @@ record StoredBeanCheck(DataFlow flow, String where, Severity certain, Problems p
                         DeploymentWarnings.VALUE_NOT_STORABLE,
                         where,
                         "passes the injected " + beanClass(proxy).getSimpleName() + " as " + target
-                                + ". It is a proxy, which the log cannot hold. Pass the values that the write needs"
-                                + Remedies.ACCEPT,
+                                + ". It is a proxy, which the log cannot hold. Pass the values that the write needs",
                         flow.sites().place(site),
                         "proxy at " + Sites.id(site)));
     }

@@ -5,7 +5,6 @@ import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.validation.flow.BeanEffects;
 import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.Heap;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.codes.DeploymentWarnings;
 
@@ -37,7 +36,7 @@ record TransientResultCheck(BeanEffects effects, DataFlow flow, String where, Pr
                                 + call.effect().where()
                                 + ". The result is a copy, which lacks the value that " + write.where()
                                 + " assigns. Remove transient. To keep the field out of a database or of JSON, use"
-                                + " that library's annotation" + Remedies.ACCEPT,
+                                + " that library's annotation",
                         flow.sites().place(load.site()),
                         load.slot()));
     }

@@ -10,7 +10,6 @@ import io.muster.cdi.extension.validation.flow.FieldModel;
 import io.muster.cdi.extension.validation.flow.Heap;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.JdkModel;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.cdi.extension.validation.flow.Trace.Store;
 import io.muster.codec.Codecs;
@@ -71,7 +70,7 @@ record UntypedStateCheck(DataFlow flow, Method write, String where, Problems pro
                 where,
                 "puts a value into " + field + ", whose type contains Object. Snapshots fail unless each such Object is"
                         + " a string, a boolean, a number, or a list or map of these. Declare the type of the values"
-                        + " in place of Object" + Remedies.ACCEPT,
+                        + " in place of Object",
                 flow.sites().place(store.site()),
                 "values of " + field);
     }

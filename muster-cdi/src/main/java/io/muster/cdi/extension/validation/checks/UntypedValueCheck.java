@@ -10,7 +10,6 @@ import io.muster.cdi.extension.validation.flow.FieldModel;
 import io.muster.cdi.extension.validation.flow.Heap;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.JdkModel;
-import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.cdi.extension.validation.flow.Value;
 import io.muster.codec.Codecs;
@@ -49,7 +48,7 @@ record UntypedValueCheck(DataFlow flow, String where, Problems problems) {
             for (int i = 0; i < types.length && call.effect().write(); i++) {
                 Value argument = call.arguments().get(i);
                 String name = "an argument of " + call.effect().where();
-                StoredBeanCheck beans = new StoredBeanCheck(flow, where, Severity.WARNING_2, problems);
+                StoredBeanCheck beans = new StoredBeanCheck(flow, where, Severity.WARNING, problems);
                 beans.checkProxy(call.site(), argument, name);
                 check(call.site(), argument, List.of(TypeVariables.erasure(types[i])), name);
                 check(call.site(), flow.heap().load(argument, Heap.ELEMENTS), contents(types[i], Heap.ELEMENTS), name);
@@ -114,8 +113,7 @@ record UntypedValueCheck(DataFlow flow, String where, Problems problems) {
                         "puts a value of type " + type.getSimpleName() + " into " + target
                                 + ". An Object can be stored only if it is a string, a boolean, a number, or a list or"
                                 + " map of these. Declare the field, the parameter or the values of the map as "
-                                + type.getSimpleName() + ", or as a sealed interface for several classes"
-                                + Remedies.ACCEPT,
+                                + type.getSimpleName() + ", or as a sealed interface for several classes",
                         flow.sites().place(site),
                         "values of " + target));
     }

@@ -307,8 +307,7 @@ final class ClassCheck {
                         at,
                         "is @" + annotation.annotationType().getSimpleName()
                                 + ", which most runtimes ignore outside a REST method, so any caller passes. Move it"
-                                + " to the REST method. If your runtime enforces it here, add"
-                                + " @DeterminismReviewed(\"why\")");
+                                + " to the REST method, unless your runtime enforces it here");
             }
         }
     }

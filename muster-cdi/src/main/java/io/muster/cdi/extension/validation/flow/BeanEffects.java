@@ -9,9 +9,11 @@ import io.muster.cdi.extension.validation.flow.Trace.Change;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,28 @@ public final class BeanEffects {
         /** Returns whether a part of the result is a part of the state, and not a copy that the method has made. */
         public boolean returnsState(List<String> path) {
             return flow.heap().isKept(flow.heap().follow(flow.returned(), path));
+        }
+
+        /** Returns whether the method removes its result from a container, and stores it nowhere. */
+        public boolean takesResult() {
+            Set<HeapObject> result = flow.returned().objects();
+            return flow.trace().changes.stream().anyMatch(change -> isTaking(change, result))
+                    && flow.trace().stores.stream()
+                            .allMatch(store -> Collections.disjoint(flow.heap().reachable(store.value()), result));
+        }
+
+        private boolean isTaking(Trace.Change change, Set<HeapObject> result) {
+            return change.operation().matches("\\w+\\.(remove|removeFirst|removeLast|poll\\w*|pop)")
+                    && flow.sites()
+                                    .around(change.site())
+                                    .get(change.site().index() + 1)
+                                    .opcode()
+                            != Opcodes.POP
+                    && !Collections.disjoint(
+                            flow.heap()
+                                    .follow(change.target(), List.of(Heap.ELEMENTS))
+                                    .objects(),
+                            result);
         }
 
         /** Returns whether a part of an argument becomes a part of the state. */

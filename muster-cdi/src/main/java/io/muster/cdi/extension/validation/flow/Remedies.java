@@ -8,7 +8,6 @@ import java.time.ZoneId;
 
 /** The remedies that several checks print, and the deterministic expressions that replace calls of the JDK. */
 public final class Remedies {
-    public static final String ACCEPT = ". If it is safe, annotate the method with @DeterminismReviewed(\"why\")";
     static final String ARGUMENT = "Obtain the value in the caller and pass it as an argument";
     public static final String IDENTITY = ARGUMENT + ". Take a user or a tenant from the authenticated identity";
     static final String EFFECT =
@@ -67,12 +66,12 @@ public final class Remedies {
         };
     }
 
-    /** Warns of a method whose analysis has failed. Unusual bytecode must not stop a correct application. */
+    /** Reports a method of a replicated bean whose analysis has failed. */
     public static void reportUnchecked(Problems problems, String where, Throwable failure) {
         problems.warning(DeploymentWarnings.NOT_ANALYZED, where, unchecked(failure));
     }
 
     public static String unchecked(Throwable failure) {
-        return "is not checked because the analysis failed: " + failure + ". Review it yourself" + ACCEPT;
+        return "is not checked because the analysis failed: " + failure + ". Review it yourself";
     }
 }

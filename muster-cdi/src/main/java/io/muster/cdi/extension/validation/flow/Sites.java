@@ -53,6 +53,14 @@ public final class Sites {
                 .anyMatch(opcode -> opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN);
     }
 
+    /** Returns whether the method of a site can end only with an exception after that site. */
+    public boolean leadsToThrow(Site site) {
+        List<Instruction> code = around(site);
+        return Loops.reachable(code, List.of(site.index()), any -> false).stream()
+                .map(at -> code.get(at).opcode())
+                .noneMatch(opcode -> opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN);
+    }
+
     /** Returns the calls, method references and field accesses of all analyzed methods that pass a test. */
     public Stream<Site> using(Predicate<ClassFile.Use> test) {
         return methods.entrySet().stream().flatMap(method -> {

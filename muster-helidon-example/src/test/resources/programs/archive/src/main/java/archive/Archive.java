@@ -20,7 +20,7 @@ public class Archive {
     }
 
     @Write
-    @DeterminismReviewed("it is meant to differ")
+    @DeterminismReviewed("MUSTER-1138: it is meant to differ")
     public long count() {
         return count += System.clearProperty("archive.miscount") == null ? 1 : 1000;
     }

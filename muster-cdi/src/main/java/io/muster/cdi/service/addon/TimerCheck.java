@@ -1,0 +1,135 @@
+package io.muster.cdi.service.addon;
+
+import io.muster.bytecode.Classes;
+import io.muster.cdi.extension.model.ClassMembers;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Roles;
+import io.muster.cdi.extension.model.Severity;
+import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.model.WriteAnnotations;
+import io.muster.cdi.extension.validation.flow.CallTable;
+import io.muster.cdi.extension.validation.flow.InjectedBeans;
+import io.muster.cdi.extension.validation.flow.ReceiverWalk;
+import io.muster.codec.type.TypeVariables;
+import io.muster.codes.DeploymentWarnings;
+import jakarta.enterprise.event.Event;
+import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.spi.Bean;
+import jakarta.enterprise.inject.spi.BeanContainer;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Reports the methods with Quarkus's {@code @Scheduled}, which run on every node (problem 1615). Only a timer that
+ * reaches a write or starts work stops the deployment, because any other may be meant for its own node.
+ */
+final class TimerCheck {
+    private final List<Class<?>> beans;
+
+    /** What the timer does that every node would repeat. */
+    private final TreeSet<String> actions = new TreeSet<>();
+
+    /** The declared types of the events whose observers have not been visited. */
+    private final Deque<Class<?>> fired = new ArrayDeque<>();
+
+    private final Set<Class<?>> senders = new HashSet<>();
+
+    private TimerCheck(List<Class<?>> beans) {
+        this.beans = beans;
+    }
+
+    static void check(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
+        for (Class<?> bean : beans) {
+            for (Method timer : ClassMembers.methods(bean)) {
+                if (Stream.of(timer.getAnnotations())
+                        .anyMatch(each -> ClassMembers.isQuarkusSchedule(
+                                each.annotationType().getName()))) {
+                    TimerCheck check = new TimerCheck(all(beans, container));
+                    check.walk(bean, timer, new InjectedBeans(container, beans));
+                    check.report(bean, timer, problems);
+                }
+            }
+        }
+    }
+
+    /** Returns all beans of the application. A CDI Lite build records only those that use Muster. */
+    private static List<Class<?>> all(Collection<Class<?>> recorded, BeanContainer container) {
+        Stream<Class<?>> others = container.getBeans(Object.class, Any.Literal.INSTANCE).stream()
+                .<Class<?>>map(Bean::getBeanClass)
+                .filter(Objects::nonNull);
+        return Stream.concat(recorded.stream(), others)
+                .distinct()
+                .filter(type -> !Classes.isOfJdk(type) && !Classes.isOfMuster(type))
+                .toList();
+    }
+
+    private void walk(Class<?> bean, Method timer, InjectedBeans injected) {
+        ReceiverWalk walk =
+                new ReceiverWalk(injected::of, (method, body, calls) -> calls.forEach(this::inspect), this::follow);
+        walk.from(bean, timer);
+        for (Class<?> event = fired.poll(); event != null; event = fired.poll()) {
+            for (Class<?> observer : beans) {
+                for (Method method : ClassMembers.methods(observer)) {
+                    if (observes(method, event) && enters(observer, method)) {
+                        walk.from(observer, method);
+                    }
+                }
+            }
+        }
+    }
+
+    /** Returns whether a method may get an event, whose class can be a subclass of its declared type. */
+    private static boolean observes(Method method, Class<?> event) {
+        return Roles.event(method)
+                .filter(observed ->
+                        observed.getType().isAssignableFrom(event) || event.isAssignableFrom(observed.getType()))
+                .isPresent();
+    }
+
+    private void inspect(ReceiverWalk.Call call) {
+        Class<?> caller = call.in().getDeclaringClass();
+        if (CallTable.changesService(call.use(), caller)) {
+            actions.add(call.owner().getSimpleName() + "." + call.use().name());
+        } else if (call.owner() == Event.class && senders.add(caller)) {
+            ClassMembers.fields(caller).forEach(field -> {
+                if (field.getType() == Event.class && field.getGenericType() instanceof ParameterizedType event) {
+                    fired.add(TypeVariables.erasure(event.getActualTypeArguments()[0]));
+                }
+            });
+        }
+    }
+
+    private boolean follow(ReceiverWalk.Call call, Class<?> receiver, Executable target) {
+        return enters(receiver, target);
+    }
+
+    /** Records a write, and returns whether to visit any other method. */
+    private boolean enters(Class<?> receiver, Executable target) {
+        if (WriteAnnotations.isWrite(target) && Stereotypes.isReplicated(receiver)) {
+            actions.add("the write " + receiver.getSimpleName() + "." + target.getName());
+            return false;
+        }
+        return !Classes.isOfMuster(receiver);
+    }
+
+    private void report(Class<?> bean, Method timer, Problems problems) {
+        problems.places().add(bean);
+        problems.report(
+                actions.isEmpty() ? Severity.ADVICE : Severity.WARNING,
+                DeploymentWarnings.QUARKUS_SCHEDULED,
+                bean.getSimpleName() + "." + timer.getName(),
+                "has Quarkus's @Scheduled, so it runs on every node"
+                        + (actions.isEmpty() ? "" : ", and each node calls " + actions.first())
+                        + ". To run it on one, use @ClusterScheduled");
+    }
+}
