@@ -450,6 +450,7 @@
     <allow class="io.muster.spi.Storage"/>
     <allow class="io.muster.apply.Envelope"/>
     <allow class="io.muster.codec.msgpack.MarkedText"/>
+    <allow class="io.muster.codec.view.ExportLine"/>
     <allow class="io.muster.codec.view.LineOutcome"/>
     <allow pkg="io.muster.service"/>
   </subpackage>

@@ -107,6 +107,17 @@ class RemediesTest {
     }
 
     @Test
+    void aLibrarysClassThatCanHoldAnyObjectIsRefusedInTheState() throws Exception {
+        String field = "private final Map<String, io.muster.generated.Document> documents = new TreeMap<>();";
+        String source = new Remedy(List.of("store " + field, "add log.add(name);")).source(false);
+        String said = assertThrows(RuntimeException.class, () -> answers("library", source, "", 1))
+                .toString();
+        assertTrue(said.contains("MUSTER-1137 Store.documents: holds io.muster.generated.Document"), said);
+        String reviewed = source.replace(field, "@DeterminismReviewed(\"MUSTER-1137: why\") " + field);
+        assertEquals("[old]", answers("reviewed", reviewed, "", 1).getFirst());
+    }
+
+    @Test
     void thePrintedReviewsAcknowledgeARefusalInOneRound() throws Exception {
         String source = new Remedy(List.of(
                         "store /*Store.id*/ private final String id = UUID.randomUUID().toString();",

@@ -82,7 +82,7 @@ final class DeploymentMessages {
         return found;
     }
 
-    /** Returns the messages by certainty: a refusal of code that may be safe counts as a "warning", as in the manual. */
+    /** Returns the messages by certainty: a refusal of code that may be safe counts as a "warning". */
     static List<String> deploy(Supplier<Container> start) {
         return effects(start).stream()
                 .map(each -> each.contains(". If it is safe, annotate") ? each.replaceFirst("^error", "warning") : each)

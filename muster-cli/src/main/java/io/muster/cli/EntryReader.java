@@ -1,5 +1,7 @@
 package io.muster.cli;
 
+import io.muster.codec.view.ExportLine;
+import io.muster.json.DeepJson;
 import io.muster.json.Json;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -48,7 +50,8 @@ final class EntryReader {
     }
 
     private static @Nullable Object parse(long line, String text) {
-        return JsonFile.parse("line " + line, text);
+        // An entry that is cut here stays too deep, so its refusal can name it.
+        return JsonFile.parse("line " + line, DeepJson.cut(text, ExportLine.DEPTH_MAX + 2));
     }
 
     private void firstArray(boolean takesArrays) throws IOException {

@@ -1,5 +1,7 @@
 package io.muster.cli;
 
+import io.muster.codec.view.ExportLine;
+import io.muster.json.DeepJson;
 import io.muster.json.Json;
 import io.muster.platform.FileRetries;
 import java.io.BufferedReader;
@@ -153,6 +155,11 @@ final class InputLines implements Closeable {
             }
         }
         String text = Json.write(entry);
+        try {
+            ExportLine.checkDepth(entry, DeepJson.depth(text));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("line " + line + ": " + e.getMessage(), e);
+        }
         int size = text.getBytes(StandardCharsets.UTF_8).length;
         if (size > JsonFile.VALUE_MAX) {
             throw JsonFile.tooLong(line);

@@ -234,6 +234,8 @@ class ImportVerbTest {
                 "command-size",
                 "{\"bean\":\"Customers\",\"field\":\"none\",\"value\":1}",
                 "'none'",
+                right.replace("\"1\"", "[".repeat(5_000) + "]".repeat(5_000)),
+                "restore a backup (collection map, key a)",
                 "{\"key\":",
                 "unfinished");
         for (Map.Entry<String, String> each : refusals.entrySet()) {

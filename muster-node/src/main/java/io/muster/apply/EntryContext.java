@@ -66,6 +66,13 @@ final class EntryContext extends ReplayScope implements ApplyContext {
     }
 
     @Override
+    protected boolean hasShallowJson() {
+        // The mark for events shows that all members have format 7. The results of a service never depend on the
+        // limits.
+        return term > 0 && !keepsEvents && !group.startsWith("muster-");
+    }
+
+    @Override
     protected boolean isSharedWithOlder() {
         // Releases without secrets have written only entries without one. A migration has no term, and no result.
         return secret.length == 0 && term > 0;

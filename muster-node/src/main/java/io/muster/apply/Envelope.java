@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *        2: growing, see {@link #markGrowing}
  *        3: the payload ends with a new secret of 32 bytes
  *        4: log time goes back to the leader time
- *        5: no event may be dropped, see {@link #markKeepingEvents}
+ *        5: no event may be dropped, and JSON may be deep, see {@link #markKeepingEvents}
  * 10  8  session, from 1                        10  8  session, from 1
  * 18  8  sequence, from 1                       18  8  idle timeout, ms, from 1
  * 26  8  ack: results below it have arrived     26  8  an index that the client knew to be committed
@@ -410,7 +410,10 @@ public final class Envelope {
         return copy;
     }
 
-    /** Flags a COMMAND envelope so that its write fails if a change stream cannot store one of its events. */
+    /**
+     * Flags a COMMAND envelope so that its write fails if a change stream cannot store one of its events. Such a write
+     * can also save JSON of any depth for a rollback.
+     */
     public static void markKeepingEvents(byte[] envelope) {
         envelope[FLAGS] |= KEEPS_EVENTS;
     }

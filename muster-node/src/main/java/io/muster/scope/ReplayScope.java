@@ -53,6 +53,20 @@ public abstract class ReplayScope {
         return false;
     }
 
+    /**
+     * Returns whether the calling thread applies an entry in which saving a state must fail for the JSON values that
+     * nodes below format 7 refuse. Such a failure is the result of a write with rollback.
+     */
+    public static boolean needsShallowJson() {
+        ReplayScope scope = CURRENT.get();
+        return scope != null && scope.hasShallowJson();
+    }
+
+    /** Returns the answer of {@link #needsShallowJson} in this scope. */
+    protected boolean hasShallowJson() {
+        return false;
+    }
+
     /** Returns whether this entry may start work. If not, a version of Muster that cannot do so may apply it too. */
     public boolean allowsWork() {
         return false;

@@ -7,10 +7,13 @@ import io.muster.codec.msgpack.OrderPolicy;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.RejectedValueException;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.LargeStackBinding;
 import io.muster.codec.type.Losses;
 import io.muster.codec.type.Masks;
 import io.muster.codec.type.Resolved;
+import io.muster.json.DeepJson;
 import io.muster.json.JsonText;
+import io.muster.scope.ReplayScope;
 import io.muster.spi.JsonBinding;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
@@ -32,24 +35,48 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Commands and results have their members sorted by name, so that equal values give equal bytes. Snapshots and
  * copies keep the order, which later writes may depend on.
+ *
+ * <p>In a state or a copy, a value that is too deep for a tree is stored as {@code [tag 11, str text]}.
+ *
+ * @param unlimited converts the values of a state that exceed the limits of {@code binding}
  */
-public record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements Shape<Object> {
+public record JsonShape(Type type, JsonBinding binding, JsonBinding unlimited, JsonMembers members)
+        implements Shape<Object> {
     private static final int DETAIL_MAX = 300;
     private static final int CAUSES_MAX = 16;
+    private static final String NOT_WRITTEN = "cannot be written as JSON";
     private static final Pattern EXPONENT = Pattern.compile("\\dE\\d");
 
-    /** Returns the JSON tree of a value. */
+    private static final byte[] TEXT = {(byte) 0x92, (byte) 0xc7, 0, 11};
+
+    /** Returns the JSON tree of a value, with {@code "..."} in place of all that is too deep for a tree. */
     public @Nullable Object tree(Object value) {
-        return tree(value, true);
+        return parse(DeepJson.cut(text(value, true), Packer.STATE_DEPTH_MAX), true);
     }
 
-    private @Nullable Object tree(Object value, boolean ofState) {
+    private String text(Object value, boolean anyDepth) {
         try {
-            String json = binding.write(value, type);
+            return binding.write(value, type);
+        } catch (Exception | StackOverflowError e) {
+            if (!anyDepth) {
+                throw refusal(NOT_WRITTEN, e, "");
+            }
+            try {
+                return unlimited.write(value, type);
+            } catch (Exception again) {
+                String nested =
+                        " (its objects are nested more than " + LargeStackBinding.DEPTH_MAX + " deep, or in a cycle)";
+                throw refusal(NOT_WRITTEN, e, LargeStackBinding.isTooDeep(again) ? nested : "");
+            }
+        }
+    }
+
+    private @Nullable Object parse(String json, boolean ofState) {
+        try {
             Object tree = ofState ? JsonText.parseState(json) : JsonText.parseKeepingDoubles(json);
             return EXPONENT.matcher(json).find() ? withIntegers(tree, JsonPosition.of(members, type)) : tree;
-        } catch (Exception e) {
-            throw refusal("cannot be written as JSON", e, "");
+        } catch (RuntimeException e) {
+            throw refusal(NOT_WRITTEN, e, "");
         }
     }
 
@@ -58,16 +85,36 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
      * library rejects the tree.
      */
     public Object value(@Nullable Object tree) {
+        return value(tree, binding, JsonText.write(tree));
+    }
+
+    /** Does the same. A tree of a state may exceed the limits of the library's parser, because a write has built it. */
+    private Object value(@Nullable Object tree, boolean ofState) {
         try {
-            return convert(tree);
+            return value(tree);
         } catch (RejectedValueException e) {
-            return DecodingClock.retry(e, tree, () -> convert(tree));
+            if (!ofState) {
+                throw e;
+            }
+            try {
+                return value(tree, unlimited, JsonText.write(tree));
+            } catch (RejectedValueException again) {
+                throw e;
+            }
         }
     }
 
-    private Object convert(@Nullable Object tree) {
+    private Object value(@Nullable Object tree, JsonBinding reader, String json) {
         try {
-            return Objects.requireNonNull(binding.read(JsonText.write(tree), type), "null");
+            return convert(reader, json);
+        } catch (RejectedValueException e) {
+            return DecodingClock.retry(e, tree, () -> convert(reader, json));
+        }
+    }
+
+    private Object convert(JsonBinding reader, String json) {
+        try {
+            return Objects.requireNonNull(reader.read(json, type), "null");
         } catch (Exception e) {
             // JSON libraries quote values in their messages, so omit the message if a member is sensitive.
             boolean open = members.sensitive().isEmpty();
@@ -91,7 +138,7 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
                 .anyMatch(ZoneRulesException.class::isInstance);
     }
 
-    private NotEncodableException refusal(String what, Exception cause, String detail) {
+    private NotEncodableException refusal(String what, Throwable cause, String detail) {
         return new NotEncodableException(
                 "",
                 "a " + Resolved.print(type) + " that " + what + detail,
@@ -101,7 +148,21 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
 
     @Override
     public void write(Packer out, Object value) {
-        Object tree = tree(value, !out.sorts() && !OlderReaders.limitValues());
+        boolean ofState = !out.sorts() && !OlderReaders.limitValues();
+        boolean anyDepth = ofState
+                && (out.writesState() || out.sortOrders() == OrderPolicy.KEEP)
+                && !ReplayScope.needsShallowJson();
+        String json = text(value, anyDepth);
+        // A decimal number takes one more level.
+        if (anyDepth && out.depth() + DeepJson.depth(json) >= Packer.STATE_DEPTH_MAX) {
+            if (out.readsBack()) {
+                var unused = ReadBack.require(type, () -> value(upperPart(json), unlimited, json));
+            }
+            out.raw(TEXT);
+            out.string(json);
+            return;
+        }
+        Object tree = parse(json, ofState);
         if (out.usesFormerJson()) {
             // An unknown type makes canonical() sort all members, and each array named like a set field.
             Object reparsed = JsonText.parse(JsonText.write(tree), LinkedHashMap::new);
@@ -118,7 +179,7 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
             }
         } else if (out.readsBack()) {
             Object written = tree;
-            var unused = ReadBack.require(type, () -> value(written));
+            var unused = ReadBack.require(type, () -> value(written, anyDepth));
         }
         if (tree == null) {
             JsonLikeShape.writeNull(out);
@@ -129,8 +190,16 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
 
     @Override
     public Object read(Unpacker in) {
-        Object stored = JsonLikeShape.readsNull(in) ? null : JsonLikeShape.INSTANCE.read(in);
-        Object value = value(stored);
+        Object stored;
+        Object value;
+        if (in.skips(TEXT)) {
+            String json = in.string();
+            stored = upperPart(json);
+            value = value(stored, unlimited, json);
+        } else {
+            stored = JsonLikeShape.readsNull(in) ? null : JsonLikeShape.INSTANCE.read(in);
+            value = value(stored, in.exact());
+        }
         Losses losses = Losses.current();
         if (losses != null && losses.inspectsJson()) {
             IgnoredProperties.report(this, stored, value);
@@ -138,9 +207,16 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
         return value;
     }
 
+    private static @Nullable Object upperPart(String json) {
+        return JsonText.parseState(DeepJson.cut(json, Packer.STATE_DEPTH_MAX));
+    }
+
     @Override
     public long digest(Object value, int depth) {
-        return Digests.of(JsonText.writeForComparison(canonical(tree(value), true)));
+        String json = text(value, true);
+        return DeepJson.depth(json) > Packer.STATE_DEPTH_MAX
+                ? DeepJsonDigest.of(json, members)
+                : Digests.of(JsonText.writeForComparison(canonical(parse(json, true), true)));
     }
 
     private @Nullable Object canonical(@Nullable Object tree, boolean forDigest) {

@@ -37,8 +37,9 @@ final class JsonTypes {
         String reason = resolved + " is stored as JSON, and ";
         try {
             JsonBinding binding = libraries.binding(resolved.raw(), members.usesJsonb());
-            if (binding != null) {
-                return new JsonShape(type, binding, members);
+            JsonBinding unlimited = libraries.unlimited(resolved.raw(), members.usesJsonb());
+            if (binding != null && unlimited != null) {
+                return new JsonShape(type, binding, unlimited, members);
             }
             reason += "the application has no JSON library";
         } catch (Exception | LinkageError e) {

@@ -2,11 +2,13 @@ package io.muster.codec.shape;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the shapes that a shape consists of. */
@@ -33,6 +35,25 @@ public final class ShapeWalk {
                                 || part instanceof GraphShape
                                 || (part instanceof Scalar<?> && part.equals(TextScalars.TABLE.get(Locale.class)))
                                 || Subclasses.extensible(part) != null);
+    }
+
+    /** Returns whether any part of a shape is stored as JSON. */
+    public static boolean hasJson(Shape<?> shape) {
+        return all(shape).stream().anyMatch(JsonShape.class::isInstance);
+    }
+
+    /** Returns the classes, other than records, with a field that can hold any object, also inside containers. */
+    public static List<Class<?>> holdersOfAnyObject(Shape<?> root) {
+        return all(root).stream()
+                .filter(part -> parts(part).stream().anyMatch(ShapeWalk::isUntyped))
+                .<Class<?>>flatMap(part -> Stream.ofNullable(Subclasses.extensible(part)))
+                .sorted(Comparator.comparing(Class::getName))
+                .toList();
+    }
+
+    private static boolean isUntyped(Shape<?> shape) {
+        return shape instanceof JsonLikeShape
+                || (Shape.isContainer(shape) && parts(shape).stream().anyMatch(ShapeWalk::isUntyped));
     }
 
     /** Returns the members of a record or class, or null for any other shape. */

@@ -151,7 +151,14 @@ public final class ObjectState {
      * value of these fields compares digests with it. It depends only on the declared types.
      */
     public int digestRevision() {
-        return (anyField(Graphs::canOccurIn) ? 2 : 0) + (anyField(ShapeWalk::exceedsOldDigests) ? 4 : 0);
+        return (anyField(Graphs::canOccurIn) ? 2 : 0)
+                + (anyField(ShapeWalk::exceedsOldDigests) ? 4 : 0)
+                + (hasJson() ? 8 : 0);
+    }
+
+    /** Returns whether any part of the state is stored as JSON. */
+    public boolean hasJson() {
+        return anyField(ShapeWalk::hasJson);
     }
 
     private boolean anyField(Predicate<Shape<?>> test) {

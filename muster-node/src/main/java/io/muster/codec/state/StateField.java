@@ -11,6 +11,7 @@ import io.muster.codec.shape.ContainerForms;
 import io.muster.codec.shape.MapShape;
 import io.muster.codec.shape.ReadBack;
 import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.ShapeWalk;
 import io.muster.codec.shape.StoredNames;
 import io.muster.codec.type.Containers;
 import io.muster.codec.type.MemberAccess;
@@ -101,6 +102,11 @@ public final class StateField {
     /** See {@link ReadBack#hasForeignParts}. */
     public boolean hasForeignParts() {
         return ReadBack.hasForeignParts(codec.shape());
+    }
+
+    /** See {@link ShapeWalk#holdersOfAnyObject}. */
+    public List<Class<?>> holdersOfAnyObject() {
+        return ShapeWalk.holdersOfAnyObject(codec.shape());
     }
 
     /** See {@link ReadBack#expiringRecords}. */

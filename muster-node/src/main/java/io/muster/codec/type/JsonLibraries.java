@@ -23,12 +23,18 @@ public final class JsonLibraries {
     private static final String JACKSON_2 = "com.fasterxml.jackson.databind";
     private static final String JACKSON_3 = "tools.jackson.databind";
     private static final String JSONB = "jakarta.json.bind";
+    private static final Map<String, Integer> PARSSON_LIMITS = Map.of(
+            "org.eclipse.parsson.maxDepth", Integer.MAX_VALUE,
+            "org.eclipse.parsson.maxBigDecimalLength", Integer.MAX_VALUE);
 
     /**
      * The adapter for each JSON library, keyed by its {@code ObjectMapper} or {@code JsonbBuilder} class. Adapters are
      * cached because mappers are expensive to create.
      */
     private final Map<Class<?>, JsonBinding> made = new HashMap<>();
+
+    /** The same for {@link #unlimited}. */
+    private final Map<Class<?>, JsonBinding> madeUnlimited = new HashMap<>();
 
     /** A conversion to or from JSON that calls a JSON library, and so may throw any exception. */
     private interface Conversion<A, R> {
@@ -79,17 +85,40 @@ public final class JsonLibraries {
             Class<?> node = jsonNode(type);
             return node == null ? jsonp(type) : nodes(node);
         }
+        return ofClass(type, prefersJsonb, false);
+    }
+
+    /** Like {@link #binding}, but without the library's limits of depth and length. It is slower. */
+    public @Nullable JsonBinding unlimited(Class<?> type, boolean prefersJsonb) throws Exception {
+        if (!isTree(type)) {
+            JsonBinding binding = ofClass(type, prefersJsonb, true);
+            return binding == null ? null : new LargeStackBinding(binding);
+        }
+        Class<?> node = jsonNode(type);
+        if (node != null) {
+            return new JsonTrees.OfJackson(
+                    sibling(node, "node.JsonNodeFactory"),
+                    sibling(node, "node.ObjectNode"),
+                    sibling(node, "node.ArrayNode"));
+        }
+        Class<?> providers = sibling(type, "spi.JsonProvider");
+        return new JsonTrees.OfJsonp(
+                sibling(type, "JsonValue"), providers, call(providers.getMethod("provider"), null));
+    }
+
+    private @Nullable JsonBinding ofClass(Class<?> type, boolean prefersJsonb, boolean unlimited) throws Exception {
         JsonBinding own = ServiceLoader.load(JsonBinding.class).findFirst().orElse(null);
         if (own != null) {
             return own;
         }
+        Map<Class<?>, JsonBinding> known = unlimited ? madeUnlimited : made;
         for (String library : prefersJsonb ? List.of(JSONB) : List.of(JACKSON_2, JACKSON_3, JSONB)) {
             Class<?> entry = find(library + (library.equals(JSONB) ? ".JsonbBuilder" : ".ObjectMapper"), type);
             if (entry != null) {
-                if (!made.containsKey(entry)) {
-                    made.put(entry, library.equals(JSONB) ? jsonb(entry) : jackson(entry));
+                if (!known.containsKey(entry)) {
+                    known.put(entry, library.equals(JSONB) ? jsonb(entry, unlimited) : jackson(entry, unlimited));
                 }
-                return made.get(entry);
+                return known.get(entry);
             }
         }
         return null;
@@ -122,23 +151,70 @@ public final class JsonLibraries {
                 (json, type) -> declared.cast(call(read, call(create, provider, new StringReader(json)))));
     }
 
-    private static JsonBinding jsonb(Class<?> builder) throws Exception {
+    private static JsonBinding jsonb(Class<?> builder, boolean unlimited) throws Exception {
         Method create = builder.getMethod("create");
         Object jsonb = call(create, null);
         Method write = create.getReturnType().getMethod("toJson", Object.class, Type.class);
         Method read = create.getReturnType().getMethod("fromJson", String.class, Type.class);
+        Class<?> yasson =
+                load("org.eclipse.yasson.YassonJsonb", jsonb.getClass().getClassLoader());
         return new Binding(
-                (value, type) -> call(write, jsonb, value, type), (json, type) -> call(read, jsonb, json, type));
+                (value, type) -> call(write, jsonb, value, type),
+                unlimited && yasson != null && yasson.isInstance(jsonb)
+                        ? unlimitedReader(yasson, jsonb)
+                        : (json, type) -> call(read, jsonb, json, type));
+    }
+
+    /** Returns a reader for Yasson, which accepts a parser with other limits. */
+    private static Conversion<String, Object> unlimitedReader(Class<?> yasson, Object jsonb) {
+        return (json, type) -> {
+            Class<?> providers = Class.forName("jakarta.json.spi.JsonProvider", true, yasson.getClassLoader());
+            Method factories = providers.getMethod("createParserFactory", Map.class);
+            Object factory = call(factories, call(providers.getMethod("provider"), null), PARSSON_LIMITS);
+            Method create = factories.getReturnType().getMethod("createParser", Reader.class);
+            Method read = yasson.getMethod("fromJson", create.getReturnType(), Type.class);
+            return call(read, jsonb, call(create, factory, new StringReader(json)), type);
+        };
+    }
+
+    /** Returns the builder of a Jackson mapper without the limits that its versions from 2.15 on have. */
+    private static Object unlimitedBuilder(Class<?> mappers, boolean second) throws Exception {
+        String core = mappers.getPackageName().replace("databind", "core");
+        Class<?> factories =
+                Class.forName(core + (second ? "" : ".json") + ".JsonFactory", true, mappers.getClassLoader());
+        Object factory = call(factories.getMethod("builder"), null);
+        for (String kind : List.of("ReadConstraints", "WriteConstraints")) {
+            Class<?> constraints = load(core + ".Stream" + kind, mappers.getClassLoader());
+            if (constraints != null) {
+                Object limits = call(constraints.getMethod("builder"), null);
+                for (Method limit : limits.getClass().getMethods()) {
+                    if (limit.getName().matches("max(NestingDepth|(String|Number|Name)Length)")) {
+                        call(
+                                limit,
+                                limits,
+                                limit.getName().endsWith("Depth") ? LargeStackBinding.DEPTH_MAX : Integer.MAX_VALUE);
+                    }
+                }
+                Object built = call(limits.getClass().getMethod("build"), limits);
+                call(factory.getClass().getMethod("stream" + kind, constraints), factory, built);
+            }
+        }
+        return call(
+                sibling(mappers, "json.JsonMapper").getMethod("builder", factories),
+                null,
+                call(factory.getClass().getMethod("build"), factory));
     }
 
     /**
      * Creates a Jackson binding that ignores unknown properties, so that fields can be removed, and that preserves time
      * offsets and zones.
      */
-    private static JsonBinding jackson(Class<?> mappers) throws Exception {
-        Object builder = call(sibling(mappers, "json.JsonMapper").getMethod("builder"), null);
-        call(builder.getClass().getMethod("findAndAddModules"), builder);
+    private static JsonBinding jackson(Class<?> mappers, boolean unlimited) throws Exception {
         boolean second = mappers.getPackageName().equals(JACKSON_2);
+        Object builder = unlimited
+                ? unlimitedBuilder(mappers, second)
+                : call(sibling(mappers, "json.JsonMapper").getMethod("builder"), null);
+        call(builder.getClass().getMethod("findAndAddModules"), builder);
         Class<?> reading = sibling(mappers, "DeserializationFeature");
         configure(builder, reading, "FAIL_ON_UNKNOWN_PROPERTIES", false);
         Class<?> readingTimes = second ? reading : sibling(mappers, "cfg.DateTimeFeature");

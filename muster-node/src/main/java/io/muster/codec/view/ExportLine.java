@@ -5,10 +5,15 @@ import io.muster.platform.MomentText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A line in the form of an export that is written back. Each refusal is an {@link IllegalArgumentException}. */
 public final class ExportLine {
+    /** The maximum nesting of a key or value. A line and the request that holds it take two more levels. */
+    public static final int DEPTH_MAX = 62;
+
     private static final List<String> MEMBERS = List.of(
             "key",
             "value",
@@ -54,15 +59,39 @@ public final class ExportLine {
                         + "' is unknown. Remove it, or use one of " + MEMBERS.subList(0, 4));
             }
         }
+        checkDepth(given, 0);
         if (Boolean.TRUE.equals(given.get("partial"))) {
-            throw new IllegalArgumentException("a part of this entry is masked or left out. Use an unmasked export");
+            throw refusal(
+                    given,
+                    "a part of this entry is masked or left out. Use an unmasked export, or restore a backup if"
+                            + " that has the same mark");
         }
         for (Inexactness each : Inexactness.values()) {
             if (each.compareTo(refused) >= 0 && each.mark().equals(given.get("inexact"))) {
-                throw new IllegalArgumentException(each.refusal());
+                throw refusal(given, each.refusal());
             }
         }
         return new ExportLine(given);
+    }
+
+    /**
+     * Refuses a line that is too deep for an import, or is marked as that.
+     *
+     * @param depth the nesting of the line's text, or 0 if it is known to fit
+     */
+    public static void checkDepth(@Nullable Object line, int depth) {
+        Map<?, ?> given = line instanceof Map<?, ?> members ? members : Map.of();
+        if (depth > DEPTH_MAX + 1 || Inexactness.DEPTH.mark().equals(given.get("inexact"))) {
+            throw refusal(given, Inexactness.DEPTH.refusal());
+        }
+    }
+
+    private static IllegalArgumentException refusal(Map<?, ?> line, String text) {
+        String entry = Stream.of("bean", "field", "collection", "entity", "key")
+                .filter(line::containsKey)
+                .map(name -> name + " " + JsonInput.shown(line.get(name)))
+                .collect(Collectors.joining(", "));
+        return new IllegalArgumentException(entry.isEmpty() ? text : text + " (" + entry + ")");
     }
 
     /** Returns whether the line has a member, even if it is null. */

@@ -10,7 +10,10 @@ enum Inexactness {
             "it holds an object that the state also holds elsewhere, and an import would make two of it",
             "Pass it to a write with 'beans call'"),
     ORDER("it holds a container with an order that an import cannot create", "Pass it to a write with 'beans call'"),
-    VALUE("its JSON does not read back as an equal value, as for a subclass", "Restore a backup");
+    VALUE("its JSON does not read back as an equal value, as for a subclass", "Restore a backup"),
+    DEPTH(
+            "it is nested more than " + ExportLine.DEPTH_MAX + " levels deep, and its line may lack the deepest",
+            "Remove this line to import the others. To get the entry back, restore a backup");
 
     private final String reason;
     private final String remedy;
@@ -30,7 +33,9 @@ enum Inexactness {
     }
 
     String refusal() {
-        return "this entry is marked as inexact: " + reason + ". " + remedy
-                + ", or remove the member 'inexact' to accept the difference";
+        return this == DEPTH
+                ? "this entry cannot be imported: " + reason + ". " + remedy
+                : "this entry is marked as inexact: " + reason + ". " + remedy
+                        + ", or remove the member 'inexact' to accept the difference";
     }
 }

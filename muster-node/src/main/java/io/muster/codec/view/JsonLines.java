@@ -4,6 +4,7 @@ import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.type.Losses;
+import io.muster.json.DeepJson;
 import io.muster.json.JsonText;
 import io.muster.scope.ProbeScope;
 import java.io.IOException;
@@ -113,8 +114,13 @@ public final class JsonLines {
         writer.notes().types().forEach((pointer, type) -> types.put("/" + name + pointer, type));
         inexactness = Inexactness.graver(inexactness, writer.notes().inexactness());
         boolean certain = value instanceof String || value instanceof Long || value instanceof Integer;
-        if (!partial && !certain && text.copy.length() <= CHECKED_MAX && !readsBack(name, shape, value, text.copy)) {
-            inexactness = Inexactness.VALUE;
+        if (text.gauge.depth() > ExportLine.DEPTH_MAX) {
+            inexactness = Inexactness.DEPTH;
+        } else if (!partial
+                && !certain
+                && text.copy.length() <= CHECKED_MAX
+                && !readsBack(name, shape, value, text.copy)) {
+            inexactness = Inexactness.graver(inexactness, Inexactness.VALUE);
         }
         return this;
     }
@@ -165,16 +171,17 @@ public final class JsonLines {
         if (!types.isEmpty()) {
             plain("types", types);
         }
-        if (inexactness != null && !partial) {
+        if (inexactness != null && (!partial || inexactness == Inexactness.DEPTH)) {
             plain("inexact", inexactness.mark());
         }
         out.write(partial ? ",\"partial\":true}\n" : "}\n");
         lines++;
     }
 
-    /** Passes text on, and keeps its beginning. */
+    /** Passes text on, keeps its beginning, and measures its depth. */
     private static final class Copy extends Writer {
         final StringBuilder copy = new StringBuilder();
+        final DeepJson.Gauge gauge = new DeepJson.Gauge();
         private final Writer out;
 
         Copy(Writer out) {
@@ -184,12 +191,18 @@ public final class JsonLines {
         @Override
         public void write(char[] text, int offset, int length) throws IOException {
             out.write(text, offset, length);
+            for (int i = 0; i < length; i++) {
+                gauge.add(text[offset + i]);
+            }
             copy.append(text, offset, Math.clamp(CHECKED_MAX + 1L - copy.length(), 0, length));
         }
 
         @Override
         public void write(String text, int offset, int length) throws IOException {
             out.write(text, offset, length);
+            for (int i = 0; i < length; i++) {
+                gauge.add(text.charAt(offset + i));
+            }
             copy.append(text, offset, offset + Math.clamp(CHECKED_MAX + 1L - copy.length(), 0, length));
         }
 

@@ -11,6 +11,7 @@ import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.Subclasses;
 import io.muster.codec.shape.ValueWalk;
 import io.muster.codec.type.Masks;
+import io.muster.json.DeepJson;
 import io.muster.json.Json;
 import io.muster.json.JsonText;
 import java.io.IOException;
@@ -156,7 +157,7 @@ final class JsonWriter extends ValueWalk<Writer, IOException> {
         inner.visit(shape == null ? JsonLikeShape.INSTANCE : shape, value);
         partial |= inner.partial;
         notes.add(inner.notes.types().isEmpty() ? inner.notes.inexactness() : Inexactness.VALUE);
-        return tree(JsonView.tagged(type, Json.parseExactly(body.toString())));
+        return tree(JsonView.tagged(type, Json.parseExactly(DeepJson.cut(body.toString(), Packer.DEPTH_MAX))));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.muster.NotReadyException;
 import io.muster.OverloadedException;
 import io.muster.apply.Applied;
 import io.muster.apply.Envelope;
+import io.muster.apply.JsonRollbacks;
 import io.muster.apply.MalformedEnvelopeException;
 import io.muster.apply.NewerCommands;
 import io.muster.apply.WorkSource;
@@ -290,7 +291,7 @@ public final class CommandCompatibility {
             keys.mark(envelope);
         }
         // A member that has been down since this node started counts as older, unless the log shows otherwise.
-        if (WorkSource.of(handler).hasChangeStreams()
+        if ((WorkSource.of(handler).hasChangeStreams() || JsonRollbacks.in(handler))
                 && (keptEvents.getAsBoolean() || node.peerAdmission().olderMember() == null)) {
             Envelope.markKeepingEvents(envelope);
         }

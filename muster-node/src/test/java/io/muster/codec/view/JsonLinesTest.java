@@ -2,11 +2,16 @@ package io.muster.codec.view;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.muster.Sensitive;
 import io.muster.StoredAsJson;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.shape.JsonLikeShape;
+import io.muster.json.DeepJson;
 import io.muster.json.JsonText;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -45,6 +50,40 @@ class JsonLinesTest {
         assertEquals(1, text.toString().lines().count());
         assertEquals(unmasked, text.toString().contains("secret"));
         return (Map<?, ?>) JsonText.parseKeepingDoubles(text.toString());
+    }
+
+    @Test
+    void aValueThatIsTooDeepForAnImportIsMarkedAndNamed() throws IOException {
+        for (int depth : new int[] {62, 63, 5_000}) {
+            JsonNode node = JsonNodeFactory.instance.numberNode(1);
+            Object untyped = 1;
+            for (int i = 0; i < depth; i++) {
+                node = JsonNodeFactory.instance.arrayNode().add(node);
+                untyped = List.of(untyped);
+            }
+            for (boolean unmasked : new boolean[] {false, true}) {
+                StringWriter text = new StringWriter();
+                JsonLines lines = new JsonLines(text, unmasked);
+                String source = JsonLines.source("bean", "Drafts");
+                lines.begin(source)
+                        .plain("key", "k")
+                        .value("value", new Codecs().of(JsonNode.class, "").shape(), node)
+                        .end();
+                lines.begin(source)
+                        .plain("key", "k")
+                        .value("value", JsonLikeShape.INSTANCE, untyped)
+                        .end();
+                for (String line : text.toString().lines().toList()) {
+                    assertEquals(depth > 62, line.contains("\"inexact\":\"depth\""), line);
+                    Object tree = JsonText.parseKeepingDoubles(DeepJson.cut(line, 64));
+                    if (depth > 62) {
+                        String said = assertThrows(IllegalArgumentException.class, () -> ExportLine.of(tree))
+                                .getMessage();
+                        assertTrue(said.endsWith("restore a backup (bean Drafts, key k)"), said);
+                    }
+                }
+            }
+        }
     }
 
     @Test

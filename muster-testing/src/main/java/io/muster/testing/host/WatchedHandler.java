@@ -2,6 +2,7 @@ package io.muster.testing.host;
 
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
+import io.muster.apply.JsonRollbacks;
 import io.muster.apply.NewerCommands;
 import io.muster.apply.WorkSource;
 import io.muster.codec.RecentFailures;
@@ -33,6 +34,7 @@ final class WatchedHandler
         implements CommandHandler,
                 ApplicationCode.Provider,
                 Inspectable,
+                JsonRollbacks,
                 Rewindable,
                 NewerCommands,
                 WorkSource,
@@ -51,6 +53,11 @@ final class WatchedHandler
         this.incarnation = incarnation;
         this.comparison = comparison;
         this.scheduler = scheduler;
+    }
+
+    @Override
+    public boolean rollsBackJson() {
+        return JsonRollbacks.in(replica);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
+import io.muster.apply.JsonRollbacks;
 import io.muster.apply.WorkSource;
 import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.cdi.extension.model.BatchHook;
@@ -48,6 +49,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +66,7 @@ public final class BeanStateMachine
                 ApplicationCode.Provider,
                 ApplicationBuild.Provider,
                 Inspectable,
+                JsonRollbacks,
                 Rewindable,
                 WorkSource,
                 RecentFailures.Provider {
@@ -89,6 +92,7 @@ public final class BeanStateMachine
     private @Nullable CallObserver observer;
     private final Code code;
     private final ApplicationBuild build;
+    private final boolean rollsBackJson;
 
     /** The outline of the active release's code while this node is on standby, or null. */
     private volatile @Nullable CodeOutline active;
@@ -105,6 +109,10 @@ public final class BeanStateMachine
             EventQueue events,
             BeanCode classes) {
         this.state = new BeanGroupState(node, table, beans, plain);
+        this.rollsBackJson = beans.stream().anyMatch(bean -> bean.state().hasJson())
+                && beans.stream()
+                        .flatMap(bean -> StreamSupport.stream(bean.methods().spliterator(), false))
+                        .anyMatch(method -> method instanceof BeanMethod.WriteMethod write && write.rollback());
         this.code = new Code(classes, new RemoteReads(node, beans, plain));
         this.build = new ApplicationBuild(classes::fingerprint, table.schema(), classes::outline, this::checkReadable);
         this.events = events;
@@ -117,6 +125,11 @@ public final class BeanStateMachine
         if (!hooked.isEmpty()) {
             beans.forEach(bean -> plain.recordBuffers(bean, buffers));
         }
+    }
+
+    @Override
+    public boolean rollsBackJson() {
+        return rollsBackJson;
     }
 
     @Override

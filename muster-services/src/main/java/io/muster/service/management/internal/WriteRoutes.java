@@ -12,6 +12,7 @@ import io.muster.codec.view.ExportLine;
 import io.muster.codec.view.JsonWrite;
 import io.muster.codec.view.LineOutcome;
 import io.muster.codec.view.StateObject;
+import io.muster.json.DeepJson;
 import io.muster.json.Json;
 import io.muster.json.JsonText;
 import io.muster.service.Services;
@@ -268,8 +269,24 @@ public final class WriteRoutes {
         return in.json(name).isEmpty() ? null : JsonText.parseKeepingDoubles(in.json(name));
     }
 
+    /** Names the first line that is too deep for the parser. */
+    private static void refuseDeepLines(String lines) {
+        int limit = ExportLine.DEPTH_MAX + 2;
+        if (DeepJson.depth(lines) > limit
+                && JsonText.parseState(DeepJson.cut(lines, limit + 1)) instanceof Map<?, ?> numbered) {
+            numbered.forEach((number, line) -> {
+                try {
+                    ExportLine.checkDepth(line, DeepJson.depth(JsonText.write(line)));
+                } catch (IllegalArgumentException e) {
+                    throw new Rejection(400, "line " + Names.shown(number.toString(), 20) + ": " + e.getMessage());
+                }
+            });
+        }
+    }
+
     /** Converts {@code input}, or each of {@code lines}. The function also gets the prefix of messages about it. */
     private static <T> List<T> checked(Arguments in, BiFunction<String, @Nullable Object, T> convert) {
+        refuseDeepLines(in.json("lines"));
         Map<String, @Nullable Object> lines = new LinkedHashMap<>();
         if (in.json("lines").isEmpty()) {
             lines.put("", in.json("input").isEmpty() ? List.of() : tree(in, "input"));

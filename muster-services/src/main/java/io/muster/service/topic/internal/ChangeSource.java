@@ -5,6 +5,7 @@ import io.muster.CommandRejectedException;
 import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.apply.ForwardingApplyContext;
+import io.muster.apply.JsonRollbacks;
 import io.muster.apply.WorkSource;
 import io.muster.codec.RecentFailures;
 import io.muster.codec.view.StateObject;
@@ -54,6 +55,7 @@ public final class ChangeSource
                 ApplicationCode.Provider,
                 ApplicationBuild.Provider,
                 Inspectable,
+                JsonRollbacks,
                 Rewindable,
                 WorkSource,
                 RecentFailures.Provider {
@@ -162,6 +164,11 @@ public final class ChangeSource
     @Override
     public boolean hasChangeStreams() {
         return !feeds.isEmpty();
+    }
+
+    @Override
+    public boolean rollsBackJson() {
+        return JsonRollbacks.in(handler);
     }
 
     @Override

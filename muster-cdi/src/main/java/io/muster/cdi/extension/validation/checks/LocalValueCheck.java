@@ -67,7 +67,7 @@ public final class LocalValueCheck {
     private final Problems problems;
 
     private final boolean releases;
-    private final Severity certain = Severity.HAZARD;
+    private final Severity certain;
     private final LocalData data;
     private final Map<Method, Analysis> analyses = new LinkedHashMap<>();
     private final Set<Field> changedByWrites = new HashSet<>();
@@ -86,6 +86,7 @@ public final class LocalValueCheck {
 
         this.problems = problems;
         this.releases = ReleaseKey.of(deployment.config()).enabled();
+        this.certain = Severity.HAZARD;
         this.data = data;
         this.table = new MethodTable(bean.type(), new Problems());
         Set<String> nodeLocal = Set.copyOf(List.of(

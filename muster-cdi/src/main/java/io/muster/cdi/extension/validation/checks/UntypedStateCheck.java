@@ -50,7 +50,23 @@ record UntypedStateCheck(DataFlow flow, Method write, String where, Problems pro
     private static final Pattern HARMLESS = Pattern.compile(
             "(Atomic(Integer|Long|Boolean)|StringBuilder|BitSet|Date)\\..*|\\w+\\.(" + JdkModel.REMOVES + ")");
 
+    /** The methods that put any object, or unchecked text, into a tree of Jackson. */
+    private static final Pattern WRAPS =
+            Pattern.compile(".*/jackson/databind/node/\\w+\\.(\\w*(POJO|RawValue)|pojoNode|rawValueNode)");
+
     void run(ReplicatedBean<?> bean) {
+        flow.sites()
+                .using(use -> bean.state().hasJson()
+                        && WRAPS.matcher(use.owner() + "." + use.name()).matches())
+                .filter(site -> !site.chain().reviewed())
+                .forEach(site -> problems.report(
+                        Severity.WARNING,
+                        DeploymentWarnings.VALUE_NOT_STORABLE,
+                        where,
+                        "wraps an object or raw text in a JsonNode. Snapshots fail if the state holds one that is no"
+                                + " valid JSON. Convert it first, with ObjectMapper.valueToTree or readTree",
+                        flow.sites().place(site),
+                        "wrapped in " + where));
         for (var state : bean.state().fields()) {
             if (flow.trace().changedState.contains(state.id())
                     && Codecs.declaresObject(state.codec())

@@ -3,6 +3,7 @@ package io.muster.cdi.extension.validation.declarations;
 import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterConfig;
+import io.muster.bytecode.Classes;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanKeys;
@@ -121,6 +122,7 @@ public final class DeploymentReader {
         checkNames(beans);
         checkGroups(beans);
         beans.forEach(this::checkEntities);
+        beans.forEach(this::checkHolders);
         if (client) {
             beans.forEach(this::checkClient);
         } else if (releases && reading.config().isPresent()) {
@@ -283,6 +285,21 @@ public final class DeploymentReader {
                 direct,
                 state,
                 new ReplicatedBean.Hooks(own, hook, migrations));
+    }
+
+    /** Reports a library's class that can hold any object, because no check sees what the library puts there. */
+    private void checkHolders(ReplicatedBean<?> bean) {
+        String root = Classes.rootPackage(bean.javaClass().getPackageName());
+        bean.state().fields().forEach(field -> field.holdersOfAnyObject().stream()
+                .filter(type -> !Classes.sameApplication(type, bean.javaClass())
+                        && !Classes.rootPackage(type.getPackageName()).equals(root))
+                .findFirst()
+                .ifPresent(type -> problems.warning(
+                        DeploymentWarnings.VALUE_NOT_STORABLE,
+                        field.id(),
+                        "holds " + type.getName() + " of a library, which can contain objects that no snapshot can"
+                                + " store. Keep its text in a String, or use a JsonObject of JSON-P, a JsonNode of"
+                                + " Jackson, or a record")));
     }
 
     private void checkEntities(ReplicatedBean<?> bean) {
