@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.muster.CommandId;
 import io.muster.codec.Codecs;
 import io.muster.codec.msgpack.NotEncodableException;
@@ -50,7 +48,6 @@ class OldLimitsTest {
         Locale locale;
         Queue<String> queue = new LinkedList<>();
         Object any = "";
-        JsonNode json;
     }
 
     private static LiveState changed(Consumer<Bean> change) {
@@ -62,17 +59,12 @@ class OldLimitsTest {
     }
 
     private static void saveForRollback(String group, LiveState live, long... marks) {
-        saveForRollback(group, live, false, marks);
-    }
-
-    private static void saveForRollback(String group, LiveState live, boolean marked, long... marks) {
         ByteBuffer secret = ByteBuffer.allocate(Envelope.SECRET_BYTES);
         secret.position(Envelope.SECRET_BYTES - marks.length * Long.BYTES)
                 .asLongBuffer()
                 .put(marks);
         ReplayScope outer = ReplayScope.swap(new EntryContext(1, 1, group, 0, 0, new CommandId(1, 1))
-                .keyedBy(new GroupSecret(1, secret.array()), 0)
-                .keepingEvents(marked));
+                .keyedBy(new GroupSecret(1, secret.array()), 0));
         try {
             LiveState.forRollback(List.of(live)).write(live, new Packer(OutputStream.nullOutputStream()));
         } finally {
@@ -91,22 +83,6 @@ class OldLimitsTest {
             saveForRollback("g", live, GroupSecret.VALUES_MARK, GroupSecret.WORK_MARK);
             saveForRollback("muster-data", live);
         });
-    }
-
-    @Test
-    void aRollbackSavesDeepJsonOnlyInAMarkedEntry() {
-        LiveState live = changed(bean -> {
-            for (int i = 0; i < 300; i++) {
-                bean.json = JsonNodeFactory.instance.arrayNode().add(bean.json);
-            }
-        });
-        long[] marks = {GroupSecret.VALUES_MARK, GroupSecret.WORK_MARK};
-        assertEquals(
-                "Bean.json: a JsonNode that cannot be written as JSON. Adapt the class to the JSON library, or"
-                        + " register a JsonBinding",
-                assertThrows(NotEncodableException.class, () -> saveForRollback("g", live, marks))
-                        .getMessage());
-        saveForRollback("g", live, true, marks);
     }
 
     @Test
