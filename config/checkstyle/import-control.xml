@@ -324,6 +324,7 @@
     <allow pkg="io.muster.bytecode"/>
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.WorkSource"/>
+    <allow class="io.muster.apply.JsonRollbacks"/>
     <allow class="io.muster.apply.KeySizes"/>
     <allow class="io.muster.apply.ReleasedKeys"/>
     <allow class="io.muster.apply.NodeClock"/>
@@ -361,6 +362,7 @@
     <allow pkg="io.muster.bytecode"/>
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.WorkSource"/>
+    <allow class="io.muster.apply.JsonRollbacks"/>
     <allow class="io.muster.apply.RefusedIds"/>
     <allow class="io.muster.apply.WriteLookup"/>
     <allow class="io.muster.apply.BulkFormat"/>

@@ -353,23 +353,10 @@ public final class NodeAssembly {
             StagedBackup.discardUnused(config);
             outlines = new OutlineFile(storage);
             boolean expendable = !movedAside && DevelopmentData.isExpendable(config, storageProvider);
-            MovedState places = new MovedState(config, storage, outlines, handlers, ids);
-            if (restoring != null) {
-                places.onRestored(restoring.description());
+            unfit = checkData(storage, outlines, ids, expendable);
+            if (unfit != null && !expendable) {
+                throw new DeploymentRejectedException(List.of(unfit));
             }
-            String problem = places.check();
-            if (problem != null) {
-                places.forgetNewGroups();
-            } else {
-                new OrphanedGroups(storage, ids.values(), createsGroups())
-                        .settle(config.storage().retired(), ids.keySet());
-                metrics.telemetry().use(places.abandoned());
-                problem = new StoredDataCheck(config, storage, outlines, expendable).check(handlers, ids);
-            }
-            if (problem != null && !expendable) {
-                throw new DeploymentRejectedException(List.of(problem));
-            }
-            unfit = problem;
         } catch (RuntimeException e) {
             storage.close();
             throw e;
@@ -406,6 +393,24 @@ public final class NodeAssembly {
             storage.close();
             throw e;
         }
+    }
+
+    /** Returns why this build does not fit the stored data, or null. Deletes the data of the retired groups. */
+    private @Nullable String checkData(
+            NodeStorage storage, OutlineFile outlines, Map<String, Integer> ids, boolean expendable) {
+        MovedState places = new MovedState(config, storage, outlines, handlers, ids);
+        if (restoring != null) {
+            places.onRestored(restoring.description());
+        }
+        String problem = places.check();
+        if (problem != null) {
+            places.forgetNewGroups();
+            return problem;
+        }
+        new OrphanedGroups(storage, ids.values(), createsGroups())
+                .settle(config.storage().retired(), ids.keySet());
+        metrics.telemetry().use(places.abandoned());
+        return new StoredDataCheck(config, storage, outlines, expendable).check(handlers, ids);
     }
 
     private void moveAside(String reason) {

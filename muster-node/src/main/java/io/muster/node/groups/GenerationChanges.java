@@ -4,7 +4,7 @@ import io.muster.ServiceException;
 import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.log.LogStore;
-import io.muster.node.membership.GenerationFence;
+import io.muster.node.loop.GenerationFence;
 import io.muster.node.peer.LocalIdentity;
 import io.muster.node.storage.Generation;
 import io.muster.node.storage.LogTask;

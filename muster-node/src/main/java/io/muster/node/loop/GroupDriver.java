@@ -14,7 +14,6 @@ import io.muster.node.call.WriteCall;
 import io.muster.node.clock.GroupTimes;
 import io.muster.node.events.EventHub;
 import io.muster.node.membership.AdminRequest;
-import io.muster.node.membership.GenerationFence;
 import io.muster.node.membership.IdentityFence;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.snapshots.SnapshotTask;

@@ -242,6 +242,13 @@ public record NodeStorage(
         }
     }
 
+    private static void requireCluster(ClusterId stored, ClusterId configured) {
+        if (!stored.equals(configured)) {
+            throw rejected("muster.data.dir: the directory was made for another cluster (" + stored + ", configured is "
+                    + configured + ") and holds no log yet: empty it, or correct muster.peers");
+        }
+    }
+
     private static void requireRole(NodeMetadata metadata, boolean witness) {
         if (metadata.witness() != witness) {
             throw rejected("muster.role: "
@@ -261,8 +268,7 @@ public record NodeStorage(
         LogDevice device = directory.opener.device();
         String id = directory.opener.config().node().id();
         ClusterId computed = origin.cluster();
-        Optional<LogIdentity> known = IdentityFile.peek(device);
-        known.ifPresent(NodeStorage::requireComplete);
+        Optional<LogIdentity> known = IdentityFile.peek(device).map(NodeStorage::requireComplete);
         UUID cluster = known.map(found -> found.owner().clusterId())
                 .orElseGet(() -> new UUID(computed.high(), computed.low()));
         LogOwner owner = new LogOwner(cluster, id, NodeKey.of(id));
@@ -284,9 +290,8 @@ public record NodeStorage(
                 // The fullyJoined flag must be durable before a group's first entry depends on it.
                 directory.metadata.write(metadata);
             }
-            if (empty && !metadata.joins() && !inForce.equals(computed)) {
-                throw rejected("muster.data.dir: the directory was made for another cluster (" + inForce
-                        + ", configured is " + computed + ") and holds no log yet: empty it, or correct muster.peers");
+            if (empty && !metadata.joins()) {
+                requireCluster(inForce, computed);
             }
             boolean witness = directory.opener.config().membership().witness();
             // Blank metadata (lost, or from an interrupted first start) does not show the role.
@@ -444,13 +449,14 @@ public record NodeStorage(
         }
     }
 
-    private static void requireComplete(LogIdentity known) {
+    private static LogIdentity requireComplete(LogIdentity known) {
         LogIdentity.Successor successor = known.successor();
         if (successor != null && !successor.complete()) {
             throw rejected("muster.data.dir: a new cluster was to be made of the data of '"
                     + known.owner().nodeId() + "', but the call was interrupted. Repeat it:"
                     + " DataDirectory.at(..).unsafeNewCluster(..)");
         }
+        return known;
     }
 
     /**

@@ -72,8 +72,8 @@ public final class OrphanedGroups {
     }
 
     /**
-     * Returns whether the data of the group {@code id} ends with the group {@code retired}. That is true if they are the
-     * same group. The internal group that lists the groups created at run time also takes all of those with it.
+     * Returns whether the data of the group {@code id} ends with the group {@code retired}. That is true if they are
+     * the same group. The internal group that lists the groups created at run time also takes all of those with it.
      */
     static boolean goesWith(int retired, int id) {
         return id == retired || (id < 0 && retired == GroupIds.idOf(GroupIds.CATALOG_NAME));

@@ -36,15 +36,14 @@ class JsonArgumentsTest extends JournalFixture {
     public static final class Binding implements JsonBinding {
         @Override
         public String write(Object value, Type type) throws ReflectiveOperationException {
-            if (!(value instanceof Ranking)) {
+            if (!(value instanceof Ranking ranking)) {
                 RecordComponent only = value.getClass().getRecordComponents()[0];
                 return "{\"%s\":%s}"
                         .formatted(only.getName(), only.getAccessor().invoke(value));
             }
-            return ((Ranking) value)
-                    .places().entrySet().stream()
-                            .map(place -> "\"%s\":\"%s\"".formatted(place.getKey(), place.getValue()))
-                            .collect(Collectors.joining(",", "{\"places\":{", "}}"));
+            return ranking.places().entrySet().stream()
+                    .map(place -> "\"%s\":\"%s\"".formatted(place.getKey(), place.getValue()))
+                    .collect(Collectors.joining(",", "{\"places\":{", "}}"));
         }
 
         @Override

@@ -1,4 +1,4 @@
-package io.muster.node.membership;
+package io.muster.node.loop;
 
 import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
