@@ -198,7 +198,7 @@ public final class ConfigValues {
         if (word != null) {
             return word;
         }
-        if (RetiredSettings.isNowDefault(key.name(), value)) {
+        if (RetiredValues.contains(key.name(), value)) {
             warning(
                     ConfigCodes.RETIRED,
                     key.name(),

@@ -2,10 +2,9 @@ package io.muster.config;
 
 import io.muster.codes.ConfigCodes;
 import java.util.List;
-import java.util.Map;
 
 /**
- * The table of the keys and values that Muster no longer has.
+ * The table of the keys that Muster no longer has.
  *
  * <p>A value that has become the only behavior is accepted with one line in the log, because generated projects set
  * such values. Any other value is refused, because the program expects a behavior that is gone.
@@ -24,16 +23,7 @@ final class RetiredSettings {
             "original",
             "Catch the exception that the method throws, instead of ApplicationFailedException or MusterException"));
 
-    /** The retired values of keys that remain. Each key's default has taken their place. */
-    private static final Map<String, List<String>> NOW_DEFAULT =
-            Map.of("muster.checks.determinism", List.of("strict", "strict-2"));
-
     private RetiredSettings() {}
-
-    /** Returns whether the default of a key has taken the place of a value. */
-    static boolean isNowDefault(String key, String value) {
-        return ConfigText.choice(value, NOW_DEFAULT.getOrDefault(key, List.of())) != null;
-    }
 
     /** Returns whether a name is a retired key, or the environment variable of one. */
     static boolean contains(String name) {
