@@ -69,6 +69,11 @@ public final class BuildsFile {
         return group < 0 ? ReplicaBuilds.none() : groups.computeIfAbsent(group, any -> new ReplicaBuilds(this::save));
     }
 
+    /** Forgets the history of a group that has ended, so that its successor inherits no dispute. */
+    public synchronized void forget(int group) {
+        groups.remove(group);
+    }
+
     /** Replaces the file. A failure is only logged, so that a node with a full disk can start and free space. */
     public synchronized void save() {
         if (groups.isEmpty()) {

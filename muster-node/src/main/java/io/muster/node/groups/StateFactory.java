@@ -14,6 +14,7 @@ import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.state.ReleasedState;
 import io.muster.node.state.WitnessState;
+import io.muster.node.storage.Generation;
 import io.muster.node.storage.GroupIds;
 import io.muster.node.storage.KeptSnapshots;
 import io.muster.raft.EntryId;
@@ -103,6 +104,9 @@ public record StateFactory(NodeAccess node, BuildsFile builds, KeptSnapshots kep
     }
 
     private ReplicaBuilds history(int id, CommandHandler handler, Restored restored) {
+        if (Generation.hasEnded(restored)) {
+            builds.forget(id);
+        }
         ApplicationBuild build = ApplicationBuild.of(handler);
         if (build == null) {
             return ReplicaBuilds.none();

@@ -9,6 +9,7 @@ import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
 import io.muster.codes.NodeCodes;
 import io.muster.node.divergence.BuildsFile;
+import io.muster.node.storage.Generation;
 import io.muster.node.storage.NodeStorage;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -80,10 +81,14 @@ public final class StoredDataCheck {
             return null;
         }
         CodeOutline own = found.with(ReleaseKey.of(config).text());
+        Restored restored = storage.restored(id);
+        if (Generation.hasEnded(restored)) {
+            // The recorded release is that of the retired group.
+            outlines.onActive(id, 0);
+        }
         long active = outlines.active(id);
         byte[] encoded = own.encode();
         byte[] stored = outlines.get(id, active == 0 ? OutlineFile.LAST_BUILD : active);
-        Restored restored = storage.restored(id);
         if (!Arrays.equals(stored, encoded) && restored.terms().lastIndex() > 1 && (thorough || active == 0)) {
             String problem = stored == null ? null : misread(own, CodeOutline.decode(stored));
             problem = problem == null && thorough ? load(group, id, handler, restored, active != 0) : problem;

@@ -13,6 +13,7 @@ import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.StateMachine;
 import io.muster.read.ReadOptions;
+import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
 import io.muster.spi.QueryHandler;
 import io.muster.testing.SimNodes;
@@ -63,6 +64,7 @@ class DisputeScenarioTest {
     private final Map<String, Long> told = new TreeMap<>();
     private SimNodes sim;
     private String leader = "n1";
+    private boolean retired;
 
     private void start(int nodes) {
         start(nodes, nodes);
@@ -76,9 +78,12 @@ class DisputeScenarioTest {
                 .property("muster.release", "auto")
                 .property("muster.election-timeout", "1s")
                 .property("muster.heartbeat-interval", "200ms")
+                .properties(id -> retired ? Map.of("muster.groups.retired", GROUP) : Map.of())
                 .groups(id -> {
                     machines.put(id, new Vouchers(versions.getOrDefault(id, 1)));
-                    return Map.of(GROUP, NodeFactory.installed().typed(machines.get(id)));
+                    return retired
+                            ? Map.of("other", CommandHandler.NONE)
+                            : Map.of(GROUP, NodeFactory.installed().typed(machines.get(id)));
                 })
                 .start();
         running().forEach(this::awaitReady);
@@ -144,6 +149,24 @@ class DisputeScenarioTest {
                         code, sim.node(id).group(GROUP).<Long>query(ReadOptions.of(level, TIMEOUT), customer), id));
             }
         }
+    }
+
+    @Test
+    void theDisputeOfARetiredGroupDoesNotPassToItsSuccessor() {
+        start(3);
+        writeWithBiasOn("n2", "n3");
+        sim.world().allowRetirement(GROUP);
+        for (boolean next : List.of(true, false)) {
+            sim.ids().forEach(sim::stop);
+            retired = next;
+            sim.ids().forEach(sim::restart);
+        }
+        told.clear();
+        sim.stop("n1");
+        leader = "n2";
+        running().forEach(this::awaitReady);
+        writeWithBiasOn();
+        assertAllHaveWhatWasTold();
     }
 
     @Test
