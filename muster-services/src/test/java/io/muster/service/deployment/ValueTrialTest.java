@@ -215,8 +215,12 @@ public class ValueTrialTest {
             var quotes = services.collections().map("quotes", String.class, RenamedInJson.Quote.class);
             var refusal = assertThrows(
                     ServiceException.class,
-                    () -> quotes.computeIfPresent(InJson.Quote.class.getName(), (key, quote) -> null));
+                    () -> quotes.computeIfPresent(InJson.Quote.class.getName(), (name, quote) -> null));
             assertHas("JSON property Quote.price", String.valueOf(refusal.getMessage()));
+            String key = InJson.Quote.class.getName();
+            assertThrows(ServiceException.class, () -> quotes.get(key));
+            assertThrows(ServiceException.class, () -> quotes.remove(key));
+            assertTrue(quotes.containsKey(key));
         }
         assertEquals("", storeAlone(ReplacedInJson.Quote.class, new ReplacedInJson.Quote(1)));
     }

@@ -179,7 +179,7 @@ final class Element<T> {
         }
     }
 
-    /** Decodes a value for a caller that only reads it. Fields that this build lacks are left out. */
+    /** Decodes a value for a caller that only reads it. The fields of a newer build are left out. */
     T decode(Bytes bytes) {
         return decodeWith(() -> codec.decodeStored(bytes.array()));
     }
@@ -191,12 +191,13 @@ final class Element<T> {
 
     private T decodeWith(Supplier<@Nullable T> decoder) {
         try {
-            if (mayChange && !readPartly) {
+            if (mayChange) {
                 try (Losses losses = Losses.recordAlsoInJson()) {
                     T value = Objects.requireNonNull(decoder.get());
                     if (losses.names().isEmpty()) {
                         return value;
                     }
+                    builds.requireEarlierProperties(losses.unacceptedProperties());
                     readPartly = true;
                     builds.note(losses.names());
                 }

@@ -418,16 +418,28 @@ public final class Builds {
                 refuseIfNewer(now, member, () -> history.newerWith(member));
             }
         }
-        for (String property : ignored) {
-            // A JSON library cannot tell a rename from a removal, so each must be declared.
-            Optional<Definition> reader = history.lastWith(property);
-            if (reader.isPresent()) {
-                throw Unreadable.ignored(reader.get(), property);
-            }
-        }
+        ignored.forEach(this::refuseIfRead);
         // The lost fields were removed, or their loss was accepted. Decoding again outside Losses logs a warning about
         // them.
         return decoder.get();
+    }
+
+    /**
+     * Throws {@link Unreadable} if this build ignores a JSON property that an earlier build has read. A caller that
+     * only reads may omit the properties of a newer build, but would take a renamed one for zero.
+     */
+    public void requireEarlierProperties(List<String> ignored) {
+        ignored.stream()
+                .filter(property -> history.newerWith(property).isEmpty())
+                .forEach(this::refuseIfRead);
+    }
+
+    /** A JSON library cannot tell a rename from a removal, so each must be declared. */
+    private void refuseIfRead(String property) {
+        Optional<Definition> reader = history.lastWith(property);
+        if (reader.isPresent()) {
+            throw Unreadable.ignored(reader.get(), property);
+        }
     }
 
     /** Asks the members before a client discards a field, and at times while it refuses one. Nobody tells a client. */
