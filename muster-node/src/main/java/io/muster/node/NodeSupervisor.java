@@ -252,7 +252,8 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
                     new ServiceException(
                             NodeCodes.CLUSTER_REPLACED,
                             ServiceException.Reason.UNAVAILABLE,
-                            evidence + ": the cluster was restored or created anew. Restart this client"));
+                            evidence
+                                    + ": the cluster was restored, or it or a group was created anew. Restart this client"));
         }
     }
 

@@ -6,8 +6,10 @@ import io.muster.node.storage.Generation;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Message;
 import io.muster.raft.Status;
+import io.muster.wire.FormatNumber;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -25,19 +27,22 @@ public final class GenerationFence {
     private final String group;
     private final long patienceNanos;
     private final Supplier<Status> status;
+    private final LongToIntFunction formats;
     private long heardTerm;
     private long heardSince;
     private long prevailing;
     private boolean warned;
 
-    public GenerationFence(String group, Duration electionTimeout, Supplier<Status> status) {
+    /** Creates a fence. {@code formats} returns the {@link FormatNumber} of a peer. */
+    GenerationFence(String group, Duration electionTimeout, Supplier<Status> status, LongToIntFunction formats) {
+        this.formats = formats;
         this.group = group;
         this.patienceNanos = TIMEOUTS * electionTimeout.toNanos();
         this.status = status;
     }
 
     /** Returns whether the replica, which is in the term {@code own}, may process a message. */
-    public boolean accepts(Message message, long own, long now) {
+    boolean accepts(Message message, long own, long now) {
         if (Generation.compare(message.term(), own) == 0) {
             return true;
         }
@@ -50,6 +55,13 @@ public final class GenerationFence {
             case Message.VoteReply reply -> reply.pre() && reply.granted();
             default -> false;
         };
+    }
+
+    /**
+     * Returns false for a successor's message to the previous release, which would take it for one of the old group.
+     */
+    boolean maySend(Message message) {
+        return !Generation.isOfSuccessor(message.term()) || formats.applyAsInt(message.to()) >= FormatNumber.CURRENT;
     }
 
     private boolean acceptsCandidate(Message.Vote vote, long own, long now) {
@@ -68,7 +80,7 @@ public final class GenerationFence {
     }
 
     /** Returns whether the replica, which is in the term {@code own}, may follow the leader of a term. */
-    public boolean acceptsLeader(long term, long own, long now) {
+    boolean acceptsLeader(long term, long own, long now) {
         int order = Generation.compare(term, own);
         if (order == 0) {
             return true;

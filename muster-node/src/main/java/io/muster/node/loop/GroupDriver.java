@@ -151,7 +151,10 @@ public final class GroupDriver {
                 () -> replica.members(),
                 () -> placement.mayVote(replica));
         this.generations = new GenerationFence(
-                groupContext.name(), groupContext.node().config().timing().electionTimeout(), this::status);
+                groupContext.name(),
+                groupContext.node().config().timing().electionTimeout(),
+                this::status,
+                peer -> groupContext.node().peerAdmission().peerRegistry().format(peer));
         this.leadership = new LeadershipTracker(groupContext, events, coordinator.placement());
         this.forwarded = new ForwardedWrites(leadership, coordinator, proposals, queue, answers);
         open(start.restored());
@@ -487,7 +490,9 @@ public final class GroupDriver {
                 outlets.writeBatch().add(write);
             }
             case Effect.Send send -> {
-                if (fence.maySend(send.message()) && voids.passes(send.message())) {
+                if (generations.maySend(send.message())
+                        && fence.maySend(send.message())
+                        && voids.passes(send.message())) {
                     outlets.send(send.message());
                 }
             }

@@ -380,7 +380,7 @@ public final class PeerRegistry {
     }
 
     /** Returns the format number in a peer's latest handshake, or 0 if there was none. */
-    int format(long key) {
+    public int format(long key) {
         return peer(key).format;
     }
 

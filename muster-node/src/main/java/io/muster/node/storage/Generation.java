@@ -15,6 +15,9 @@ public final class Generation {
     /** The generation of the first successor. The services ignore lower recovery numbers. */
     private static final long FIRST_SUCCESSOR = 1_000_000;
 
+    /** A number below that of any recovery, which is its time in seconds. */
+    private static final long FIRST_TIMESTAMP = 2 * FIRST_SUCCESSOR;
+
     /** The least distance between two generations. A million elections also raise the recovery number, but by one. */
     private static final long STEP = 2;
 
@@ -25,6 +28,14 @@ public final class Generation {
     /** Returns a negative number, zero or a positive number if a term is of an earlier, equal or later generation. */
     public static int compare(long term, long other) {
         return Long.signum((ApplyContext.recoveryOf(term) - ApplyContext.recoveryOf(other)) / STEP);
+    }
+
+    /**
+     * Returns whether a term is that of a successor. The successor of a recovered group counts as recovered instead.
+     */
+    public static boolean isOfSuccessor(long term) {
+        long generation = ApplyContext.recoveryOf(term);
+        return generation >= FIRST_SUCCESSOR && generation < FIRST_TIMESTAMP;
     }
 
     /** Returns the first term of the generation of a term. */

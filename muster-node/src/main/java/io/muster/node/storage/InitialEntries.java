@@ -75,10 +75,13 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
      * @param initialVoters null if this node is not an initial voter
      * @param arrives true if this node is still joining the cluster; the voters of existing groups may then be outdated
      *     and are not copied
+     * @param self the key of this node. The first entry lists no learner, so a learner must ask to join the group
      */
-    void write(@Nullable InitialVoters initialVoters, boolean arrives) {
-        InitialVoters known = arrives ? null : present();
-        InitialVoters voters = known == null ? initialVoters : known;
+    void write(@Nullable InitialVoters initialVoters, boolean arrives, long self) {
+        Membership known = arrives ? null : present();
+        Membership.Member own = known == null ? null : known.member(self);
+        boolean learns = own != null && own.standing() == Membership.Standing.LEARNER;
+        InitialVoters voters = known == null ? initialVoters : learns ? null : InitialVoters.of(known);
         List<Write> batch = new ArrayList<>();
         Set<Integer> here = log.groups();
         for (int group : groups) {
@@ -98,11 +101,11 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
         log.force();
     }
 
-    private @Nullable InitialVoters present() {
+    private @Nullable Membership present() {
         for (int group : common().toList()) {
             Membership members = newest(restored(group));
             if (members != null) {
-                return InitialVoters.of(members);
+                return members;
             }
         }
         return null;

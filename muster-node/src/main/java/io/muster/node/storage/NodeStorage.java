@@ -144,7 +144,11 @@ public record NodeStorage(
             LogStore log = environment.log(new MemoryLog());
             LogDevice files = new MemoryDevice();
             SnapshotStore snapshots = SnapshotStore.open(files, new UUID(0, 0), SnapshotStore.CHUNK_BYTES_MAX);
-            new InitialEntries(log, snapshots, groups).write(origin.initialVoters(), false);
+            new InitialEntries(log, snapshots, groups)
+                    .write(
+                            origin.initialVoters(),
+                            false,
+                            NodeKey.of(config.node().id()));
             warnIfAlone(config, origin.initialVoters());
             return new NodeStorage(
                     () -> {},
@@ -298,7 +302,7 @@ public record NodeStorage(
             if (!empty && metadata.starts() > 0) {
                 requireRole(metadata, witness);
             }
-            first.write(metadata.joins() ? null : origin.initialVoters(), metadata.isJoining());
+            first.write(metadata.joins() ? null : origin.initialVoters(), metadata.isJoining(), owner.nodeKey());
             warnIfAlone(directory.opener.config(), empty && !metadata.joins() ? origin.initialVoters() : null);
             // A directory without a log gets a new id, because it lacks what its peers have recorded.
             NodeMetadata next = next(metadata, empty, directory.opener.random());
