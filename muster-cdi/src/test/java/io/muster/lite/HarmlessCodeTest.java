@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
+import io.muster.service.collection.ReplicatedMap;
 import io.muster.service.job.Jobs;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
+import jakarta.inject.Named;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +104,27 @@ class HarmlessCodeTest {
         public void send(String to) {}
     }
 
+    @ApplicationScoped
+    public static class Tallies {
+        @Inject
+        @Named("counts")
+        ReplicatedMap<String, Integer> counts;
+
+        @Scheduled
+        void changes() {
+            count(counts);
+        }
+
+        @Scheduled
+        void copies() {
+            count(new TreeMap<>(counts));
+        }
+
+        private static void count(Map<String, Integer> map) {
+            map.merge("ticks", 1, Integer::sum);
+        }
+    }
+
     @Test
     void onlyATimerThatReachesAWriteOrStartsWorkIsRefused() {
         assertEquals(
@@ -111,6 +134,9 @@ class HarmlessCodeTest {
                         "warning MUSTER-1615 Timers.reads"),
                 heads("", Baskets.class, Timers.class));
         assertEquals(List.of("error MUSTER-1615 Reminders.enqueues"), heads("", Reminders.class));
+        assertEquals(
+                List.of("error MUSTER-1615 Tallies.changes", "warning MUSTER-1615 Tallies.copies"),
+                heads("", Tallies.class));
     }
 
     @ApplicationScoped

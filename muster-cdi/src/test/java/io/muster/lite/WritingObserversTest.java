@@ -10,10 +10,15 @@ import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.EventsMissed;
 import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
+import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.ReplicatedCounter;
+import io.muster.service.collection.ReplicatedList;
+import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.collection.ReplicatedSet;
 import io.muster.service.entity.Rpc;
 import io.muster.service.job.Jobs;
 import io.muster.testing.Sim;
+import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
@@ -21,7 +26,12 @@ import jakarta.enterprise.event.ObservesAsync;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -145,12 +155,110 @@ class WritingObserversTest {
         }
     }
 
+    /** Uses replicated collections through the types of the JDK. */
+    @ApplicationScoped
+    public static class Aliases {
+        @Inject
+        @Named("counts")
+        ReplicatedMap<String, Integer> counts;
+
+        @Inject
+        @Named("lines")
+        ReplicatedList<String> lines;
+
+        @Inject
+        @Named("groups")
+        ReplicatedMap<String, List<String>> groups;
+
+        @Inject
+        ReplicatedCollections collections;
+
+        Map<String, Integer> held = Map.of();
+        Map<String, Integer> cache = Map.of();
+        List<Map.Entry<String, Integer>> entries = List.of();
+
+        @PostConstruct
+        void init() {
+            held = counts;
+            cache = new HashMap<>(counts);
+            entries = new ArrayList<>(counts.entrySet());
+        }
+
+        void field(@Observes Paid paid) {
+            held.merge("paid", 1, Integer::sum);
+        }
+
+        void helper(@Observes Paid paid) {
+            count(counts);
+        }
+
+        void lookup(@Observes Paid paid) {
+            count(collections.map("other", String.class, Integer.class));
+        }
+
+        void parameter(@Observes Paid paid, @Named("payers") ReplicatedSet<String> payers) {
+            Collection<String> all = payers;
+            all.add("ann");
+        }
+
+        void reference(@Observes Paid paid) {
+            List.of("paid").forEach(lines::add);
+        }
+
+        void utility(@Observes Paid paid) {
+            Collections.addAll(lines, "paid");
+        }
+
+        void variable(@Observes Paid paid) {
+            Map<String, Integer> map = counts;
+            map.merge("paid", 1, Integer::sum);
+        }
+
+        void view(@Observes Paid paid) {
+            counts.keySet().remove("paid");
+        }
+
+        void reads(@Observes Paid paid) {
+            held.forEach(cache::put);
+            for (Map.Entry<String, Integer> entry : held.entrySet()) {
+                cache.put(entry.getKey(), entry.getValue());
+            }
+        }
+
+        void changesCopies(@Observes Paid paid) {
+            count(cache);
+            count(new HashMap<>(counts));
+            entries.clear();
+            List<String> copy = new ArrayList<>(lines);
+            Collections.addAll(copy, "paid");
+            lines.forEach(copy::add);
+            groups.getOrDefault("paid", copy).add("ann");
+        }
+
+        @DeterminismReviewed("MUSTER-1154: a repetition changes nothing")
+        void acknowledged(@Observes Paid paid) {
+            held.put("paid", 1);
+        }
+
+        private static void count(Map<String, Integer> map) {
+            map.merge("paid", 1, Integer::sum);
+        }
+    }
+
     private static final Class<?>[] REFUSED = {
-        Till.class, Points.class, Loyalty.class, Mailer.class, Starts.class, Writes.class
+        Till.class, Points.class, Loyalty.class, Mailer.class, Aliases.class, Starts.class, Writes.class
     };
 
     private static List<String> refused(String severity) {
         return Stream.of(
+                        "Aliases.field",
+                        "Aliases.helper",
+                        "Aliases.lookup",
+                        "Aliases.parameter",
+                        "Aliases.reference",
+                        "Aliases.utility",
+                        "Aliases.variable",
+                        "Aliases.view",
                         "Starts.collection",
                         "Starts.entity",
                         "Starts.job",

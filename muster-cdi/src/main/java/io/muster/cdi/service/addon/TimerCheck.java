@@ -8,7 +8,12 @@ import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.cdi.extension.validation.flow.CallTable;
+import io.muster.cdi.extension.validation.flow.CodeWalk;
+import io.muster.cdi.extension.validation.flow.DataFlow;
+import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.InjectedBeans;
+import io.muster.cdi.extension.validation.flow.InjectedValues;
+import io.muster.cdi.extension.validation.flow.LocalFields;
 import io.muster.cdi.extension.validation.flow.ReceiverWalk;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codes.DeploymentWarnings;
@@ -16,6 +21,7 @@ import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
+import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
@@ -35,6 +41,8 @@ import java.util.stream.Stream;
  */
 final class TimerCheck {
     private final List<Class<?>> beans;
+    private final InjectedValues values;
+    private final CodeWalk code = new CodeWalk();
 
     /** What the timer does that every node would repeat. */
     private final TreeSet<String> actions = new TreeSet<>();
@@ -44,8 +52,9 @@ final class TimerCheck {
 
     private final Set<Class<?>> senders = new HashSet<>();
 
-    private TimerCheck(List<Class<?>> beans) {
+    private TimerCheck(List<Class<?>> beans, BeanContainer container) {
         this.beans = beans;
+        this.values = new InjectedValues(container, true);
     }
 
     static void check(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
@@ -54,7 +63,7 @@ final class TimerCheck {
                 if (Stream.of(timer.getAnnotations())
                         .anyMatch(each -> ClassMembers.isQuarkusSchedule(
                                 each.annotationType().getName()))) {
-                    TimerCheck check = new TimerCheck(all(beans, container));
+                    TimerCheck check = new TimerCheck(all(beans, container), container);
                     check.walk(bean, timer, new InjectedBeans(container, beans));
                     check.report(bean, timer, problems);
                 }
@@ -76,16 +85,28 @@ final class TimerCheck {
     private void walk(Class<?> bean, Method timer, InjectedBeans injected) {
         ReceiverWalk walk =
                 new ReceiverWalk(injected::of, (method, body, calls) -> calls.forEach(this::inspect), this::follow);
-        walk.from(bean, timer);
+        visit(walk, bean, timer);
         for (Class<?> event = fired.poll(); event != null; event = fired.poll()) {
             for (Class<?> observer : beans) {
                 for (Method method : ClassMembers.methods(observer)) {
                     if (observes(method, event) && enters(observer, method)) {
-                        walk.from(observer, method);
+                        visit(walk, observer, method);
                     }
                 }
             }
         }
+    }
+
+    /** Visits what a method reaches. The walk knows only declared types, so the data flow follows the collections. */
+    private void visit(ReceiverWalk walk, Class<?> bean, Method method) {
+        walk.from(bean, method);
+        DataFlow flow = new LocalFields(bean, code, values, (type, field) -> true).flow(DataFlow.Role.OUTSIDE);
+        try {
+            flow.analyze(method, bean, new HeapObject.Shared(bean, true));
+        } catch (IOException | RuntimeException | LinkageError e) {
+            // The changes that were found so far count, and the timer is reported in any case.
+        }
+        flow.trace().serviceChanges().forEach(change -> actions.add(change.operation()));
     }
 
     /** Returns whether a method may get an event, whose class can be a subclass of its declared type. */

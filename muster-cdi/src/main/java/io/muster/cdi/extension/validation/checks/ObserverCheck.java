@@ -154,6 +154,15 @@ record ObserverCheck(
                         "calls " + callee(flow, site),
                         JOB,
                         flow.sites().place(site)));
+        flow.trace()
+                .serviceChanges()
+                .filter(change -> !change.site().chain().reviewed())
+                .forEach(change -> report(
+                        observer,
+                        write,
+                        "calls " + change.operation() + " on a replicated collection",
+                        JOB,
+                        flow.sites().place(change.site())));
         return flow.trace().fired;
     }
 

@@ -141,7 +141,9 @@ final class StateReader {
                 || (Modifier.isFinal(field.getModifiers()) && Monitors.isMonitor(field))) {
             return true;
         }
-        Set<HeapObject> objects = local.initial(type.getJavaClass(), field).objects();
+        Set<HeapObject> objects = local.initial(type.getJavaClass(), field)
+                .without(HeapObject.Service.class)
+                .objects();
         if (Modifier.isFinal(field.getModifiers())
                 && (InstantSource.class.isAssignableFrom(field.getType())
                         || RandomGenerator.class.isAssignableFrom(field.getType()))

@@ -8,6 +8,7 @@ import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -231,6 +232,13 @@ public final class CallTable {
             + "|publish(All)?|send|trySend|execute|request|put|reschedule|backfill|trigger|restart|cancel|terminate"
             + "|pause|resume|delete))");
 
+    /** The descriptors of the services that are collections of the JDK, and of the type that their views have. */
+    private static final Set<String> COLLECTIONS = Set.of(
+            "Lio/muster/service/collection/ReplicatedMap;",
+            "Lio/muster/service/collection/ReplicatedList;",
+            "Lio/muster/service/collection/ReplicatedSet;",
+            "Lio/muster/service/collection/ReplicatedObject;");
+
     /** The annotation of an entity's method whose calls are stored. */
     private static final Pattern PERSISTED =
             Pattern.compile("@io\\.muster\\.service\\.entity\\.Rpc\\(.*\\bpersisted=true.*");
@@ -304,6 +312,11 @@ public final class CallTable {
                         .filter(method -> Classes.signature(method).equals(call.method()))
                         .flatMap(method -> Stream.of(method.getAnnotations()))
                         .anyMatch(each -> PERSISTED.matcher(each.toString()).matches());
+    }
+
+    /** Returns whether a descriptor names a service that code can change through a type of the JDK. */
+    static boolean isReplicatedCollection(String descriptor) {
+        return COLLECTIONS.contains(descriptor);
     }
 
     public static boolean isForPasswords(ClassFile.Use call) {

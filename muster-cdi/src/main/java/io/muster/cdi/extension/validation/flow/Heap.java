@@ -179,7 +179,9 @@ public final class Heap {
         for (HeapObject object : holder.objects()) {
             if (object instanceof HeapObject.State) {
                 keep(value);
-            } else if (!(object instanceof HeapObject.Blank || object instanceof HeapObject.Literal)) {
+            } else if (!(object instanceof HeapObject.Blank
+                    || object instanceof HeapObject.Literal
+                    || object instanceof HeapObject.Service)) {
                 Map<String, Value> own = slots.computeIfAbsent(object, key -> new LinkedHashMap<>());
                 Value before = own.getOrDefault(slot, Value.NONE);
                 Value after = before.or(value);
@@ -241,6 +243,12 @@ public final class Heap {
             /** Marks a value that a producer takes from the request, at each lookup. */
             static final Scoped PRODUCED = new Scoped("request, through the producer behind", true);
         }
+
+        /**
+         * A replicated collection. It accompanies a value that has had such a declared type, and remains when the value
+         * gets a type of the JDK. It has no slots, because the elements of the collection are copies.
+         */
+        record Service() implements HeapObject {}
 
         /** Every object that is reachable from one unreplicated field. */
         record Held(Field field) implements HeapObject {}

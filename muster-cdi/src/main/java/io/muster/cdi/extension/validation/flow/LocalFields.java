@@ -349,8 +349,9 @@ public final class LocalFields {
                 if (holder != null) {
                     objects.add(new HeapObject.Held(holder));
                 }
-                // A collection of injected beans or of lambdas is modeled as its elements.
-                all = all.or(flow.heap().load(Value.of(local), Heap.ELEMENTS));
+                // A collection of injected beans or of lambdas is modeled as its elements. One that holds the entries
+                // of a replicated map is still local.
+                all = all.or(flow.heap().load(Value.of(local), Heap.ELEMENTS).without(HeapObject.Service.class));
             } else if (object instanceof HeapObject.Lambda lambda) {
                 for (int i = 0; i < lambda.captures(); i++) {
                     all = all.dependingOn(flow.heap().load(Value.of(lambda), "capture " + i));

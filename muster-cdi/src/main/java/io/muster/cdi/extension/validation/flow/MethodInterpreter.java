@@ -300,7 +300,10 @@ final class MethodInterpreter {
     }
 
     private void push(Value value, int slots) {
-        frame.addAll(Collections.nCopies(slots, value));
+        Value marked = CallTable.isReplicatedCollection(value.type())
+                ? value.or(Value.of(new HeapObject.Service()).as(value.type()))
+                : value;
+        frame.addAll(Collections.nCopies(slots, marked));
     }
 
     private Value pop(int slots) {

@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the analyzed code does with objects, instruction by instruction. The checks of copies evaluate it. */
@@ -181,6 +182,11 @@ public final class Trace {
                 held.add(new Held(store.site(), field, value));
             }
         }
+    }
+
+    /** Returns the changes of replicated collections by methods of the JDK, whichever type the code gives them. */
+    public Stream<Change> serviceChanges() {
+        return changes.stream().filter(change -> change.target().has(HeapObject.Service.class));
     }
 
     public void usesContext(ContextUse use) {
