@@ -1,5 +1,6 @@
 package io.muster.node;
 
+import io.muster.DeploymentRejectedException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -261,12 +262,14 @@ final class BackupTest {
         Filter before = logger.getFilter();
         logger.setFilter(line -> messages.add(line.getMessage()));
         try {
-            start(member("new", 1).group("added", new Bank()));
+            // One group goes and one comes, which may be a rename.
+            var refusal = assertThrows(DeploymentRejectedException.class, () -> start(member("new", 1).group("added", new Bank())));
+            assertTrue(refusal.getMessage().contains("list 'former' in muster.groups.retired"), refusal::toString);
         } finally {
             logger.setFilter(before);
         }
         assertTrue(messages.toString().contains("the backup has the groups [former], which"), messages::toString);
-        IntStream.of(2, 3).forEach(number -> start(member("new", number).group("added", new Bank())));
+        IntStream.of(1, 2, 3).forEach(number -> start(member("new", number).group("added", new Bank()).property("muster.groups.retired", "former")));
         awaitThreeVoters("default");
         awaitThreeVoters("added");
         assertEquals(1, transfer(nodes.getLast(), "added", 1));

@@ -178,7 +178,8 @@ class DeploymentTableTest {
                 && failure.startsWith("NOTHING MUSTER-0971"));
         Set<String> due = Set.copyOf(ledger.due);
         int before = ledger.done.size();
-        pass(12);
+        // A schedule that has just changed may need a period of 10 s and a run of 8 s.
+        pass(row == BusyService.SCHEDULE ? 19 : 12);
         for (int second = 0; second < 60 && !unfinished(due).isEmpty(); second++) {
             pass(1);
         }
