@@ -252,8 +252,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
                     new ServiceException(
                             NodeCodes.CLUSTER_REPLACED,
                             ServiceException.Reason.UNAVAILABLE,
-                            evidence
-                                    + ": the cluster was restored, or it or a group was created anew. Restart this client"));
+                            evidence + ": the cluster or a group was restored or created anew. Restart this client"));
         }
     }
 

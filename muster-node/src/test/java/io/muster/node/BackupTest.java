@@ -1,6 +1,5 @@
 package io.muster.node;
 
-import io.muster.DeploymentRejectedException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,6 +10,7 @@ import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.Consistency;
 import io.muster.DataDirectory;
+import io.muster.DeploymentRejectedException;
 import io.muster.Group;
 import io.muster.Member;
 import io.muster.MusterNode;
@@ -263,13 +263,17 @@ final class BackupTest {
         logger.setFilter(line -> messages.add(line.getMessage()));
         try {
             // One group goes and one comes, which may be a rename.
-            var refusal = assertThrows(DeploymentRejectedException.class, () -> start(member("new", 1).group("added", new Bank())));
+            var refusal = assertThrows(
+                    DeploymentRejectedException.class,
+                    () -> start(member("new", 1).group("added", new Bank())));
             assertTrue(refusal.getMessage().contains("list 'former' in muster.groups.retired"), refusal::toString);
         } finally {
             logger.setFilter(before);
         }
         assertTrue(messages.toString().contains("the backup has the groups [former], which"), messages::toString);
-        IntStream.of(1, 2, 3).forEach(number -> start(member("new", number).group("added", new Bank()).property("muster.groups.retired", "former")));
+        IntStream.of(1, 2, 3)
+                .forEach(number -> start(
+                        member("new", number).group("added", new Bank()).property("muster.groups.retired", "former")));
         awaitThreeVoters("default");
         awaitThreeVoters("added");
         assertEquals(1, transfer(nodes.getLast(), "added", 1));
