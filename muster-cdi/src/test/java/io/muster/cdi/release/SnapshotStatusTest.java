@@ -72,6 +72,8 @@ class SnapshotStatusTest {
     void aFieldIsNamedBeforeTheNextSnapshotOrByIt() {
         try (BeanCluster cluster = new BeanCluster(directory, 1)) {
             cluster.properties.put("muster.release", "off");
+            // The finding would fail the test before the status shows it.
+            cluster.properties.put("muster.checks.determinism", "warn");
             cluster.startAll(Customers.class);
             Customers customers = cluster.on(1, Customers.class);
             customers.add(1);
