@@ -139,7 +139,7 @@ final class Operator {
     /** A lesser request must not restart the wait each time that the probe restarts the node which asks for more. */
     private Request lastingRequest() {
         Request request = request();
-        boolean displaces = request != null && request.remedy == Remedy.ADOPT && asked == Remedy.VOID;
+        boolean displaces = request != null && asked != null && request.remedy.compareTo(asked) > 0;
         return displaces && run.agenda.now() - seenAt <= MEMORY ? null : request;
     }
 
