@@ -33,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -176,12 +177,30 @@ class WritingObserversTest {
         Map<String, Integer> held = Map.of();
         Map<String, Integer> cache = Map.of();
         List<Map.Entry<String, Integer>> entries = List.of();
+        Map<String, Integer> wrapped = Map.of();
+        Collection<String> keys = List.of();
+        Collection<String> copiedKeys = List.of();
 
         @PostConstruct
         void init() {
             held = counts;
+            wrapped = Collections.synchronizedMap(counts);
+            keys = counts.keySet();
+            copiedKeys = new ArrayList<>(counts.keySet());
             cache = new HashMap<>(counts);
             entries = new ArrayList<>(counts.entrySet());
+        }
+
+        void drain(@Observes Paid paid) {
+            new LinkedBlockingQueue<>(List.of("paid")).drainTo(lines);
+        }
+
+        void wrapper(@Observes Paid paid) {
+            wrapped.put("paid", 1);
+        }
+
+        void viewInField(@Observes Paid paid) {
+            keys.remove("paid");
         }
 
         void field(@Observes Paid paid) {
@@ -229,6 +248,7 @@ class WritingObserversTest {
             count(cache);
             count(new HashMap<>(counts));
             entries.clear();
+            copiedKeys.clear();
             List<String> copy = new ArrayList<>(lines);
             Collections.addAll(copy, "paid");
             lines.forEach(copy::add);
@@ -251,6 +271,7 @@ class WritingObserversTest {
 
     private static List<String> refused(String severity) {
         return Stream.of(
+                        "Aliases.drain",
                         "Aliases.field",
                         "Aliases.helper",
                         "Aliases.lookup",
@@ -259,6 +280,8 @@ class WritingObserversTest {
                         "Aliases.utility",
                         "Aliases.variable",
                         "Aliases.view",
+                        "Aliases.viewInField",
+                        "Aliases.wrapper",
                         "Starts.collection",
                         "Starts.entity",
                         "Starts.job",

@@ -61,6 +61,8 @@ public record JdkModel(DataFlow flow, Heap heap) {
                     + "|findFirst|findAny|min|max|toList|toArray|clone");
     private static final Pattern STATIC_COPIES = Pattern.compile(
             "java/util/((List|Set|Map)\\.copyOf|Collections\\.unmodifiable\\w+|Arrays\\.(copyOf|copyOfRange|stream))");
+    private static final Pattern WRAPPERS =
+            Pattern.compile("java/util/Collections\\.((synchronized|checked)\\w+|new\\w*SetFromMap|asLifoQueue)");
     private static final Pattern FACTORIES =
             Pattern.compile("java/util/(List|Set|Map|Optional|stream/Stream)\\.of(Nullable)?");
     private static final Pattern ELEMENTS = Pattern.compile(
@@ -172,6 +174,10 @@ public record JdkModel(DataFlow flow, Heap heap) {
             return all.getFirst().has(HeapObject.Given.class)
                     ? all.getFirst()
                     : context.allocate().dependingOn(heap.deepSources(all));
+        }
+        if (call.name().equals("drainTo")
+                && call.arguments().stream().anyMatch(to -> to.has(HeapObject.Service.class))) {
+            change(call, call.arguments().getFirst(), Value.NONE);
         }
         Value computed = callbacks(call);
         if (isPipeline(call)) {
@@ -431,7 +437,7 @@ public record JdkModel(DataFlow flow, Heap heap) {
         }
         if (call.on(Map.class) && name.endsWith("Set")) {
             boolean keys = name.endsWith("eySet");
-            return view(call, keys ? heap.load(receiver, Heap.KEYS) : receiver);
+            return markedLike(receiver, view(call, keys ? heap.load(receiver, Heap.KEYS) : receiver));
         }
         if (name.endsWith("Key") && call.descriptor().result().equals(Descriptor.OBJECT)) {
             return heap.load(receiver, Heap.KEYS).dependingOn(inputs);
@@ -500,7 +506,12 @@ public record JdkModel(DataFlow flow, Heap heap) {
             return arguments.getFirst().or(method.endsWith("Get") ? computed : arguments.getLast());
         }
         mayContain(call, created, arguments.stream().reduce(computed.or(call.receiver()), Value::or));
-        return created.dependingOn(inputs);
+        return (call.isStatic(WRAPPERS) ? markedLike(arguments.getFirst(), created) : created).dependingOn(inputs);
+    }
+
+    /** Marks a wrapper or a view of a replicated collection, because a change of it is a change of that collection. */
+    private static Value markedLike(Value collection, Value view) {
+        return collection.has(HeapObject.Service.class) ? view.or(Value.of(new HeapObject.Service())) : view;
     }
 
     /** Returns whether the receiver of a value might reach the state through it. */
