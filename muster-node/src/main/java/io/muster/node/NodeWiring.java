@@ -29,6 +29,7 @@ import io.muster.node.groups.NodeAccess;
 import io.muster.node.groups.NodeHost;
 import io.muster.node.groups.ShardDirectory;
 import io.muster.node.groups.StateFactory;
+import io.muster.node.groups.UnusedGroups;
 import io.muster.node.history.NodeHistory;
 import io.muster.node.history.Retention;
 import io.muster.node.loop.LoopInbox;
@@ -176,7 +177,8 @@ final class NodeWiring {
                 new NodeHistory(table.staticGroups(), access, duties.history, builds, outlines, application.container);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, parts::endpoints);
-        peerAdmission.report(() -> GenerationChanges.established(table));
+        UnusedGroups unused = new UnusedGroups(access, storage.log(), ids.values());
+        peerAdmission.report(() -> GenerationChanges.established(table), unused::terms, unused::onReported);
         ShardDirectory directory = ShardDirectory.open(access, table, view, storage);
         supervisor.begin(
                 parts,

@@ -32,7 +32,8 @@ import java.util.Set;
  * @param level tells the previous release its {@link FormatNumber}; 0 if not reported
  * @param heapUnit its {@code HeapBudget.ownUnit}; 0 if it stores no state or does not report it
  * @param traits what it knows of its cluster's origin
- * @param established in the response to a probe: the terms of its groups that have begun again or were recovered, by id
+ * @param groupTerms terms by group id. In the response to a probe, those of its groups that have begun again or were
+ *     recovered; otherwise those of the stored groups that its build lacks
  */
 public record HandshakeInfo(
         long directoryId,
@@ -54,7 +55,7 @@ public record HandshakeInfo(
         int level,
         long heapUnit,
         ClusterTraits traits,
-        Map<Integer, Long> established) {
+        Map<Integer, Long> groupTerms) {
     /**
      * The maximum number of replicated command types that a node lists as supported in its handshake. The list must fit
      * in the handshake frame.
@@ -174,7 +175,7 @@ public record HandshakeInfo(
         labels = List.copyOf(labels);
         incarnations = List.copyOf(incarnations);
         commands = Set.copyOf(commands);
-        established = Map.copyOf(established);
+        groupTerms = Map.copyOf(groupTerms);
         int chars = address.length() + members.stream().mapToInt(String::length).sum();
         if (starts < 0
                 || leaderRank < 0

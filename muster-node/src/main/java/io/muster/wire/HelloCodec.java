@@ -98,7 +98,7 @@ public final class HelloCodec {
                 + (info.heapUnit() != 0 ? 1 : 0)
                 + (info.traits().bits() != 0 ? 1 : 0)
                 + (info.peerDirectoryId() != 0 ? 1 : 0)
-                + (info.established().isEmpty() ? 0 : 1)
+                + (info.groupTerms().isEmpty() ? 0 : 1)
                 + (info.labels().isEmpty() ? 0 : 1)
                 + (info.incarnations().isEmpty() ? 0 : 1)
                 + (info.commands().isEmpty() ? 0 : 1);
@@ -155,10 +155,10 @@ public final class HelloCodec {
         if (info.traits().bits() != 0) {
             put(packer, "traits", info.traits().bits());
         }
-        if (!info.established().isEmpty()) {
+        if (!info.groupTerms().isEmpty()) {
             ByteBuffer terms =
-                    ByteBuffer.allocate(TERM_BYTES * info.established().size());
-            new TreeMap<>(info.established())
+                    ByteBuffer.allocate(TERM_BYTES * info.groupTerms().size());
+            new TreeMap<>(info.groupTerms())
                     .forEach((group, term) -> terms.putInt(group).putLong(term));
             packer.string("terms");
             packer.binary(terms.array());

@@ -45,6 +45,9 @@ final class RetirementRun implements AutoCloseable {
     /** The nodes whose build lacks the bean, and lists its group as retired. */
     private final Set<String> retiring = new TreeSet<>();
 
+    /** The nodes whose build lacks the bean, but keeps its group. */
+    private final Set<String> lacking = new TreeSet<>();
+
     private final Set<String> acknowledged = new TreeSet<>();
     private final Set<String> deleted = new TreeSet<>();
     private int calls;
@@ -70,7 +73,7 @@ final class RetirementRun implements AutoCloseable {
 
     private Map<String, CommandHandler> groups(String id) {
         Map<String, CommandHandler> groups = new TreeMap<>(Map.of(OTHER, CommandHandler.NONE));
-        if (!retiring.contains(id)) {
+        if (!retiring.contains(id) && !lacking.contains(id)) {
             replicas.put(id, build.newReplica());
             groups.put(DEFAULT_GROUP, replicas.get(id).machine());
         }
@@ -94,6 +97,8 @@ final class RetirementRun implements AutoCloseable {
             writeSome(nodes, 3);
             audit();
         }
+        removeWhileMembersAreWiped(sim.ids());
+        audit();
     }
 
     private void retireWithoutMinority(List<String> nodes) {
@@ -141,6 +146,30 @@ final class RetirementRun implements AutoCloseable {
             bringBack(nodes);
         }
         coverage.accept("successor met a wiped member");
+    }
+
+    /** The wiped members are the first to get the name back. If they are a majority, the group must be retired. */
+    private void removeWhileMembersAreWiped(List<String> nodes) {
+        lacking.addAll(nodes);
+        nodes.forEach(node -> start(node, false));
+        List<String> wiped = nodes.subList(0, random.nextInt(1, nodes.size()));
+        for (String node : wiped) {
+            await(nodes, OTHER);
+            wipe(node);
+        }
+        await(nodes, OTHER);
+        for (String node : nodes) {
+            lacking.remove(node);
+            start(node, false);
+            runUpTo(5_000);
+            assertFalse(write(node) && wiped.size() > nodes.size() / 2, "wiped members have begun the group again");
+        }
+        if (wiped.size() > nodes.size() / 2) {
+            retire(nodes);
+            bringBack(nodes);
+        }
+        coverage.accept(
+                wiped.size() > nodes.size() / 2 ? "an unused group lost its majority" : "an unused group returned");
     }
 
     private void retireOnOne(List<String> nodes) {
@@ -205,7 +234,7 @@ final class RetirementRun implements AutoCloseable {
     }
 
     private void start(String node) {
-        note(node + (retiring.contains(node) ? " starts without the group" : " starts"));
+        note(node + (retiring.contains(node) || lacking.contains(node) ? " starts without the group" : " starts"));
         sim.restart(node);
     }
 

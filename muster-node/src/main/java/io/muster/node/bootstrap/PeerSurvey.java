@@ -47,7 +47,7 @@ public final class PeerSurvey implements ProbeReceiver {
     }
 
     /**
-     * Returns the {@link HandshakeInfo#established} of the first member of a cluster that answers, or an empty map if
+     * Returns the {@link HandshakeInfo#groupTerms} of the first member of a cluster that answers, or an empty map if
      * none does. Blocks like {@link #run}, but only until that answer.
      */
     public static Map<Integer, Long> established(
@@ -96,7 +96,7 @@ public final class PeerSurvey implements ProbeReceiver {
             clusters.put(who.nodeId(), who.cluster());
         }
         if (own.known() && own.equals(who.cluster())) {
-            established = who.info().established();
+            established = who.info().groupTerms();
         }
     }
 }

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,8 @@ public final class PeerAdmission implements HandshakePolicy {
     private LoggedMembership logs = LoggedMembership.NONE;
     private Supplier<List<String>> addresses = List::of;
     private Supplier<Map<Integer, Long>> established = Map::of;
+    private Supplier<Map<Integer, Long>> unused = Map::of;
+    private Consumer<Map<Integer, Long>> unusedElsewhere = terms -> {};
     private final RemovalNotice removal = new RemovalNotice();
     private final boolean temporary;
     private final Map<Long, String> moves = new TreeMap<>();
@@ -98,9 +101,17 @@ public final class PeerAdmission implements HandshakePolicy {
         startedAt = environment.nanoTime();
     }
 
-    /** Sets the source of {@link HandshakeInfo#established}. Must be called before the first handshake. */
-    public void report(Supplier<Map<Integer, Long>> terms) {
-        established = terms;
+    /**
+     * Sets the sources of {@link HandshakeInfo#groupTerms}, and the receiver of the members' unused groups. Must be
+     * called before the first handshake.
+     */
+    public void report(
+            Supplier<Map<Integer, Long>> begunAgain,
+            Supplier<Map<Integer, Long>> lacking,
+            Consumer<Map<Integer, Long>> receiver) {
+        established = begunAgain;
+        unused = lacking;
+        unusedElsewhere = receiver;
     }
 
     @Override
@@ -130,7 +141,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 FormatNumber.PREVIOUS,
                 isProbeReply ? 0 : peerRegistry.heap().ownUnit(),
                 own.traits(),
-                isProbeReply ? established.get() : Map.of());
+                (isProbeReply ? established : unused).get());
     }
 
     /**
@@ -211,6 +222,7 @@ public final class PeerAdmission implements HandshakePolicy {
         }
         if (refusal == null) {
             clockGuard.note(theirs.key(), theirs.info().clockMillis());
+            unusedElsewhere.accept(theirs.info().groupTerms());
         }
         return refusal;
     }

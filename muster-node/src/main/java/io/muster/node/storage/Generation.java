@@ -59,6 +59,11 @@ public final class Generation {
         return term == firstTerm(term) && compare(term, group.terms().last().term()) > 0;
     }
 
+    /** Returns whether nothing is stored of a group but a term in which other members have had it. */
+    public static boolean isHeldElsewhere(Restored group) {
+        return group.terms().lastIndex() == 0 && group.hardState().term() > 1 && !hasEnded(group);
+    }
+
     /** Returns whether nothing is stored of a group but the first term of its successor. */
     static boolean isRetired(Restored group) {
         return hasEnded(group) && group.terms().lastIndex() == 0;

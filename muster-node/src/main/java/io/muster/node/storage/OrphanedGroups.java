@@ -59,6 +59,13 @@ public final class OrphanedGroups {
                         + "'. Remove the name from this key, or remove the group's beans");
             }
         }
+        running.stream()
+                .filter(name -> Generation.isHeldElsewhere(storage.log().restored(GroupIds.idOf(name))))
+                .forEach(name -> LOG.log(
+                        Level.WARNING,
+                        NodeCodes.GROUP_SUPERSEDED + " group '" + name + "' has existed before this node had it, and"
+                                + " waits for a majority of its members. If those are gone, remove it from the build,"
+                                + " and list it in muster.groups.retired of all members"));
         // Deletes only after validation, so that a rollback of a rejected deployment finds all data.
         retired.forEach(this::retire);
         if (!ids.isEmpty()) {
