@@ -9,6 +9,7 @@ import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.standing.PeerStandings;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
@@ -119,7 +120,8 @@ public final class Readiness {
         if (release != null) {
             return Reason.of(release);
         }
-        reason = state.standing().isStandby() || state.isWitness() ? ofReplicas(seen, state, now) : null;
+        boolean forwards = state.standing().isStandby() || state.isWitness() || state.defersTo() != 0;
+        reason = forwards ? ofReplicas(seen, state, now) : null;
         if (reason != null) {
             return reason;
         }
@@ -209,9 +211,9 @@ public final class Readiness {
     }
 
     /**
-     * Returns why a node without state is not ready, or null if it reaches a replica that would serve its calls. A
-     * leader that has stopped applying also makes the node unready, because writes need a leader and such a leader does
-     * not hand over.
+     * Returns why a node that forwards its calls is not ready, or null if it reaches a replica that would serve its
+     * calls. A leader that has stopped applying also makes the node unready, because writes need a leader and such a
+     * leader does not hand over.
      */
     private @Nullable Reason ofReplicas(PublishedStatus seen, GroupStateMachine state, long now) {
         List<Membership.Member> reached = seen.members().members().stream()
@@ -225,7 +227,7 @@ public final class Readiness {
                 && state.peers().of(leader, now).waitsWithGroup();
         if (config.readiness() == MusterConfig.Readiness.MEMBER
                 || !(leaderStopped
-                        || reached.stream().allMatch(each -> state.peers().isOut(each.key(), now)))) {
+                        || reached.stream().allMatch(each -> answersNoCalls(state.peers(), each.key(), now)))) {
             return null;
         }
         return new Reason(
@@ -235,6 +237,10 @@ public final class Readiness {
                                 + state.peers().of(each.key(), now).kind().text())
                         .collect(Collectors.joining(
                                 "", "no replica serves this group", ". The status of a member says why")));
+    }
+
+    private static boolean answersNoCalls(PeerStandings peers, long key, long now) {
+        return peers.isOut(key, now) || peers.of(key, now).kind() == ReplicaStanding.Kind.DEFERRING;
     }
 
     private @Nullable Reason ofNode() {

@@ -208,6 +208,7 @@ class DisputeScenarioTest {
         for (String id : running()) {
             Group group = sim.node(id).group(GROUP);
             Duration brief = Duration.ofSeconds(2);
+            assertFalse(sim.node(id).glance(GROUP).ready(), id);
             assertThrows(NotReadyException.class, () -> group.write("refused", brief));
             assertThrows(
                     NotReadyException.class, () -> group.query(ReadOptions.of(Consistency.LOCAL, brief), "customer 0"));
