@@ -87,6 +87,10 @@
     <allow pkg="io.muster.platform"/>
     <disallow pkg="io.muster"/>
   </subpackage>
+  <!-- The blocks of CallOptions, which beans and services share. -->
+  <subpackage name="options">
+    <allow pkg="io.muster" exact-match="true"/>
+  </subpackage>
   <subpackage name="duty">
     <disallow pkg="io.muster"/>
   </subpackage>
@@ -325,6 +329,7 @@
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.WorkSource"/>
     <allow class="io.muster.apply.JsonRollbacks"/>
+    <allow pkg="io.muster.options"/>
     <allow class="io.muster.apply.KeySizes"/>
     <allow class="io.muster.apply.ReleasedKeys"/>
     <allow class="io.muster.apply.NodeClock"/>
@@ -363,6 +368,7 @@
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.WorkSource"/>
     <allow class="io.muster.apply.JsonRollbacks"/>
+    <allow pkg="io.muster.options"/>
     <allow class="io.muster.apply.RefusedIds"/>
     <allow class="io.muster.apply.WriteLookup"/>
     <allow class="io.muster.apply.BulkFormat"/>

@@ -3,12 +3,12 @@ package io.muster.cdi;
 import io.muster.CommandId;
 import io.muster.Consistency;
 import io.muster.WriteOptions;
-import io.muster.cdi.options.DeferredWork;
-import io.muster.cdi.options.KeyClaim;
-import io.muster.cdi.options.OptionScope;
-import io.muster.cdi.options.OptionScope.Options;
-import io.muster.cdi.options.OptionScope.Place;
-import io.muster.cdi.options.UnusedKeys;
+import io.muster.options.DeferredWork;
+import io.muster.options.KeyClaim;
+import io.muster.options.OptionScope;
+import io.muster.options.OptionScope.Coverage;
+import io.muster.options.OptionScope.Options;
+import io.muster.options.UnusedKeys;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options for the calls of replicated beans that a block of code makes.
+ * Options for the calls of replicated beans that a block of code makes. A key also covers a call of a service.
  *
  * <pre>{@code
  * int n = CallOptions.key("pay-9").timeout(ofSeconds(2)).call(() -> counters.add("hits", 1));
@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * later call with the same key and arguments returns the stored result. A command id does the same for a call that has
  * already failed: {@link #retry} repeats the call with the id from its exception.
  *
- * <p>A block with a key or an id covers one write. A second write in the block is rejected before it is sent, unless
- * the first one had no result. A write in an inner block without a key gets one that is derived from the enclosing
- * block's. With {@code muster.idempotency.second-write=error}, it gets that block's key or id itself.
+ * <p>A key covers one write: that of a bean, or a change to a collection, topic, entity, job or workflow. The first
+ * write gets the key, and may be repeated until it has a result. Another write, or a call that needs several commands,
+ * throws {@link IllegalStateException} before it is sent. Locks, rate limiters, ids, the loads of a cache and calls
+ * with a key of their own do not count. A command id covers only the write of a bean.
  *
- * <p>The options apply to calls made by the thread that runs the block. If the block returns a stage or a {@code Uni}
- * before any write, the key follows it through its subscription and through reads of replicated beans. Work that goes
- * on in any other thread fails with {@link IllegalStateException}, because its write would lack the key. Such a write
- * only logs a warning if it follows an inner block with a key, or if the returned future is of another class.
+ * <p>A key applies to the thread that runs the block, to nested blocks, to the callbacks that the block adds to
+ * Muster's stages, and to the subscription to a {@code Uni} that it returns. It ends with the work that the block
+ * returns. A block need not write.
  */
 public final class CallOptions {
     /** Longer than anybody waits, and short enough to be counted in nanoseconds. */
@@ -59,7 +59,7 @@ public final class CallOptions {
     /**
      * Returns options with an idempotency key that may be absent, such as an optional request header.
      *
-     * @param key the key, or null for none
+     * @param key the key, or null to leave the write to an enclosing block
      * @throws IllegalArgumentException if the key is empty or longer than 255 bytes in UTF-8
      */
     public static CallOptions optionalKey(@Nullable String key) {
@@ -68,7 +68,15 @@ public final class CallOptions {
             throw new IllegalArgumentException(
                     "the idempotency key has " + bytes + " bytes; use 1 to " + WriteOptions.KEY_BYTES_MAX);
         }
-        return new CallOptions(new Options(key, null, null, null, null, false));
+        return new CallOptions(new Options(key, null, null, null, null, false, Coverage.BLOCK));
+    }
+
+    /**
+     * Returns options whose writes neither take the key of an enclosing block nor count as its write. A repeated
+     * request applies them again.
+     */
+    public static CallOptions withoutKey() {
+        return new CallOptions(OptionScope.WITHOUT_KEY.options());
     }
 
     /**
@@ -79,7 +87,8 @@ public final class CallOptions {
      * @param id the id from the exception of the failed call, {@link io.muster.MusterException#commandId()}
      */
     public static CallOptions retry(CommandId id) {
-        return new CallOptions(new Options(null, Objects.requireNonNull(id, "id"), null, null, null, false));
+        return new CallOptions(
+                new Options(null, Objects.requireNonNull(id, "id"), null, null, null, false, Coverage.BLOCK));
     }
 
     /**
@@ -101,7 +110,7 @@ public final class CallOptions {
             throw new IllegalArgumentException(
                     "BOUNDED needs a staleness bound; use CallOptions.readingWithin(maxStaleness)");
         }
-        return new CallOptions(new Options(null, null, null, level, null, false));
+        return new CallOptions(new Options(null, null, null, level, null, false, Coverage.BLOCK));
     }
 
     /**
@@ -110,8 +119,8 @@ public final class CallOptions {
      * @param maxStaleness the maximum age of the state; positive, at most 366 days
      */
     public static CallOptions readingWithin(Duration maxStaleness) {
-        return new CallOptions(
-                new Options(null, null, null, Consistency.BOUNDED, checked("maxStaleness", maxStaleness), false));
+        return new CallOptions(new Options(
+                null, null, null, Consistency.BOUNDED, checked("maxStaleness", maxStaleness), false, Coverage.BLOCK));
     }
 
     private static Duration checked(String what, Duration value) {
@@ -143,8 +152,14 @@ public final class CallOptions {
     }
 
     private CallOptions with(@Nullable Duration timeout, boolean keyAlone) {
-        return new CallOptions(
-                new Options(values.key(), values.id(), timeout, values.level(), values.maxStaleness(), keyAlone));
+        return new CallOptions(new Options(
+                values.key(),
+                values.id(),
+                timeout,
+                values.level(),
+                values.maxStaleness(),
+                keyAlone,
+                values.coverage()));
     }
 
     /**
@@ -155,7 +170,6 @@ public final class CallOptions {
      * @param <X> the exception type
      * @return the result of the block
      * @throws X if the block throws it
-     * @throws IllegalStateException if the block returns unfinished work that an unused key cannot follow
      */
     public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
         return call(call, call.getClass());
@@ -163,12 +177,11 @@ public final class CallOptions {
 
     @SuppressWarnings({"unchecked", "NullAway"}) // the block's own result, or one of the same type
     private <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call, Class<?> code) throws X {
-        long keyless = UnusedKeys.keylessWrites();
         OptionScope scope = OptionScope.of(values);
+        Runnable atEnd = UnusedKeys.watch(scope, code);
         OptionScope outer = OptionScope.swap(scope);
         try {
-            Object result = DeferredWork.covered(scope, outer, call.call());
-            return (T) UnusedKeys.checked(scope, code, keyless, result);
+            return (T) DeferredWork.covered(scope, outer, call.call(), atEnd);
         } finally {
             OptionScope.swap(outer);
         }
@@ -252,12 +265,12 @@ public final class CallOptions {
 
         /** Returns the idempotency key of the write in this block, if it has one. */
         public Optional<String> key() {
-            return Optional.ofNullable(scope.claim()).map(claim -> claim.key(KeyClaim.Share.WHOLE, ""));
+            return Optional.ofNullable(scope.claim()).map(KeyClaim::key);
         }
 
         /** Returns the command id of the write in this block, if it has one. */
         public Optional<CommandId> id() {
-            return Optional.ofNullable(scope.claim()).map(claim -> claim.id(KeyClaim.Share.WHOLE));
+            return Optional.ofNullable(scope.claim()).map(KeyClaim::id);
         }
 
         /**
@@ -267,15 +280,15 @@ public final class CallOptions {
          * @throws IllegalStateException if another write has already reserved them
          */
         public void take(String write) {
-            if (scope.claim() != null && scope.place() == Place.OWN) {
-                scope.claim().take(write, Place.OWN, true);
+            if (scope.claim() != null) {
+                scope.claim().take(write);
             }
         }
 
         /** Releases the key and the id after a write had no result, so that the block can repeat the write. */
         public void giveBack() {
-            if (scope.claim() != null && scope.place() == Place.OWN) {
-                scope.claim().giveBack(KeyClaim.Share.WHOLE, "");
+            if (scope.claim() != null) {
+                scope.claim().giveBack();
             }
         }
     }

@@ -65,7 +65,7 @@ class CallOptionsTest {
     @Test
     void optionsEndWithTheirBlock() {
         CallOptions.key("outer").run(() -> {
-            CallOptions.within(Duration.ofSeconds(5)).run(() -> stock.receive("nested", 1));
+            CallOptions.withoutKey().run(() -> stock.receive("nested", 1));
             stock.receive("nested", 1);
         });
         assertEquals(2, stock.level("nested"));

@@ -9,9 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.CommandId;
 import io.muster.IdempotencyConflictException;
 import io.muster.cdi.service.ServiceRuntime;
-import io.muster.testing.process.Await;
 import io.muster.testing.scale.Timeouts;
-import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -22,7 +20,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -31,7 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The key of a block reaches the write in an inner block or in deferred work, or else the call fails. */
+/** The key of a block reaches its one write, also in an inner block or in deferred work. */
 @Tag("slow")
 class InheritedKeysTest {
     private static final CallOptions INNER = CallOptions.within(Duration.ofSeconds(30));
@@ -67,18 +64,6 @@ class InheritedKeysTest {
 
         public CompletionStage<Integer> paidStage(String order) {
             return CompletableFuture.completedStage(paid(order));
-        }
-    }
-
-    /** A reactive type that is no {@code Future}, and tells by a method of its own that it has ended. */
-    public static final class Ended implements Flow.Publisher<Integer> {
-        public boolean isComplete() {
-            return true;
-        }
-
-        @Override
-        public void subscribe(Flow.Subscriber<? super Integer> subscriber) {
-            subscriber.onComplete();
         }
     }
 
@@ -162,80 +147,38 @@ class InheritedKeysTest {
 
     @Test
     void theOnlyWriteOfABlockGetsItsKeyOrIdItself() {
-        try (Container strict = Container.with(Map.of("muster.idempotency.second-write", "error"), Till.class)) {
-            Till bean = strict.get(Till.class);
-            CommandId id = newId(strict);
-            for (CallOptions options : List.of(CallOptions.retry(id), CallOptions.key("a"))) {
-                int first = options.call(() -> INNER.call(() -> bean.pay("a", 1)));
-                assertEquals(first, options.call(() -> bean.pay("a", 1)));
-            }
-            assertEquals(2, bean.paid("a"));
-            assertThrows(IdempotencyConflictException.class, () -> CallOptions.key("a")
-                    .run(() -> INNER.run(() -> bean.pay("a", 2))));
+        CommandId id = newId(container);
+        for (CallOptions options : List.of(CallOptions.retry(id), CallOptions.key("l"))) {
+            int first = options.call(() -> INNER.call(() -> till.pay("l", 1)));
+            assertEquals(first, options.call(() -> till.pay("l", 1)));
         }
+        assertEquals(2, till.paid("l"));
+        assertThrows(IdempotencyConflictException.class, () -> CallOptions.key("l")
+                .run(() -> INNER.run(() -> till.pay("l", 2))));
     }
 
     @Test
-    void theOwnWriteKeepsItsKeyWhicheverInnerWritesRun() {
-        for (int first = 0; first < 2; first++) {
-            String order = "l" + first;
-            AtomicBoolean audits = new AtomicBoolean(first == 0);
-            assertPaysOnce(order, () -> CallOptions.key(order).call(() -> {
-                if (audits.getAndSet(!audits.get())) {
-                    INNER.run(() -> till.pay("l-audit", 1));
-                }
-                return till.pay(order, 1);
-            }));
-        }
-    }
-
-    @Test
-    void anInnerWriteWithOtherArgumentsRunsWithoutTheKey() {
-        for (int i = 1; i <= 3; i++) {
-            int cents = i;
-            assertEquals(1, CallOptions.key("m").call(() -> {
-                INNER.run(() -> {
-                    till.pay("m-audit", cents);
-                    till.payStage("m-audit", cents).toCompletableFuture().join();
-                    new Bulk().add(() -> till.pay("m-audit", cents)).commit();
-                });
-                return till.pay("m", 1);
-            }));
-        }
-        assertEquals(18, till.paid("m-audit"));
-    }
-
-    @Test
-    void anotherInnerWriteDoesNotTakeAKeyThatWasGivenBack() {
-        CallOptions keyed = CallOptions.key("n");
-        keyed.run(() -> {
+    void anotherWriteDoesNotTakeAKeyThatWasGivenBack() {
+        CallOptions.key("n").run(() -> {
             CallOptions.Block block = CallOptions.current().orElseThrow();
             block.take("Till.payStage");
             block.giveBack();
-            INNER.run(() -> till.pay("n-audit", 1));
+            assertThrows(IllegalStateException.class, () -> till.pay("n", 1));
         });
-        assertPaysOnce("n", () -> keyed.call(() -> till.pay("n", 1)));
-    }
-
-    @Test
-    void anInnerWriteDoesNotTakeTheIdOfARetry() {
-        CallOptions retry = CallOptions.retry(newId(container));
-        assertEquals(1, retry.call(() -> {
-            INNER.run(() -> till.pay("o-audit", 5));
-            return till.pay("o", 1);
-        }));
-        assertEquals(1, retry.call(() -> till.pay("o", 1)));
+        assertEquals(0, till.paid("n"));
     }
 
     @Test
     void theKeyFollowsAUniAfterTheWritesOfInnerBlocks() {
         assertPaysOnce(
                 "p",
-                () -> await(CallOptions.key("p").call(() -> {
-                    CallOptions.key("p-fee").run(() -> till.pay("p-fee", 1));
-                    INNER.run(() -> till.pay("p-audit", 1));
-                    return Uni.createFrom().voidItem().chain(() -> till.payUni("p"));
-                })));
+                () -> await(CallOptions.key("p").call(() -> CallOptions.key("p-fee")
+                        .call(() -> till.payUni("p-fee"))
+                        .chain(() -> CallOptions.withoutKey()
+                                .call(() -> till.paidUni("p").chain(() -> till.payUni("p-audit"))))
+                        .chain(() -> till.payUni("p")))));
+        assertEquals(1, till.paid("p-fee"));
+        assertEquals(3, till.paid("p-audit"));
     }
 
     @Test
@@ -255,56 +198,54 @@ class InheritedKeysTest {
     }
 
     @Test
-    void aRefusalLeavesTheCallersFutureAlone() {
-        CompletableFuture<Integer> shared = new CompletableFuture<>();
+    void aBlockNeedNotWrite() {
+        CompletableFuture<Integer> partner = new CompletableFuture<>();
         CallOptions keyed = CallOptions.key("r");
-        String message = assertThrows(IllegalStateException.class, () -> keyed.call(() -> shared))
-                .getMessage();
-        assertTrue(message.contains("may still run"), message);
-        CallOptions.Call<CompletableFuture<Integer>, RuntimeException> reads = () -> {
-            CompletionStage<Integer> unused = till.paidStage("r");
-            return shared;
-        };
-        IllegalStateException afterRead = assertThrows(
-                IllegalStateException.class, () -> await(Uni.createFrom().completionStage(keyed.call(reads))));
-        assertTrue(afterRead.getMessage().contains("may still run"), afterRead::toString);
-        assertFalse(shared.isDone());
-        assertTrue(keyed.call(Ended::new).isComplete());
+        CompletableFuture<Integer> stage = keyed.call(() -> partner);
+        CompletableFuture<Integer> uni =
+                keyed.call(() -> Uni.createFrom().completionStage(partner)).subscribeAsCompletionStage();
+        partner.complete(7);
+        assertEquals(7, stage.join());
+        assertEquals(7, uni.join());
     }
 
     @Test
-    void aWriteAfterAnInnerOneStaysProtected() {
-        assertPaysOnce("b", () -> CallOptions.key("b").call(() -> {
-            INNER.run(() -> till.pay("b-fee", 1));
-            return till.pay("b", 1);
-        }));
-        assertEquals(1, till.paid("b-fee"));
+    void aSecondWriteIsRefusedInAnInnerBlockAndInACallback() {
+        for (int i = 0; i < 3; i++) {
+            CallOptions.key("c").run(() -> {
+                assertEquals(1, till.pay("c", 1));
+                assertThrows(IllegalStateException.class, () -> INNER.run(() -> till.pay("c-audit", 1)));
+            });
+            CompletionStage<Integer> chained = CallOptions.key("c2")
+                    .call(() -> till.payStage("c2", 1).thenCompose(paid -> till.payStage("c-audit", 1)));
+            assertThrows(
+                    IllegalStateException.class, () -> await(Uni.createFrom().completionStage(chained)));
+        }
+        assertEquals(List.of(1, 1, 0), List.of(till.paid("c"), till.paid("c2"), till.paid("c-audit")));
     }
 
     @Test
-    void aSecondWriteInAnInnerBlockRunsWithAWarningUnlessItIsRefused() {
-        try (Warnings warnings = new Warnings();
-                Container lenient = Container.of(Till.class)) {
-            Till bean = lenient.get(Till.class);
-            for (int i = 0; i < 3; i++) {
-                assertEquals(1, payAndAudit(bean));
-            }
-            assertEquals(1, bean.paid("c"));
-            assertEquals(3, bean.paid("c-audit"));
-            assertEquals(1, warnings.with("MUSTER-0119 Till.pay").size());
-        }
-        try (Container strict = Container.with(Map.of("muster.idempotency.second-write", "error"), Till.class)) {
-            assertThrows(IllegalStateException.class, () -> payAndAudit(strict.get(Till.class)));
-            assertEquals(0, strict.get(Till.class).paid("c-audit"));
-        }
-    }
-
-    private static int payAndAudit(Till bean) {
-        return CallOptions.key("c").call(() -> {
-            int paid = bean.pay("c", 1);
-            INNER.run(() -> bean.pay("c-audit", 1));
-            return paid;
+    void theKeyFollowsAStageAcrossOtherThreads() {
+        assertPaysOnce("s", () -> {
+            CompletableFuture<Integer> partner = new CompletableFuture<>();
+            CompletionStage<Integer> work = CallOptions.key("s").call(() -> till.paidStage("s")
+                    .thenCompose(paid -> partner)
+                    .thenApplyAsync(quote -> quote)
+                    .thenComposeAsync(quote -> till.payStage("s", quote), Thread::startVirtualThread));
+            partner.complete(1);
+            return work.toCompletableFuture().join();
         });
+    }
+
+    @Test
+    void theRetiredSettingIsAcceptedOnlyWithItsStrictValue() {
+        Container.with(Map.of("muster.idempotency.second-write", "error"), Till.class)
+                .close();
+        String refusal = assertThrows(
+                        RuntimeException.class,
+                        () -> Container.with(Map.of("muster.idempotency.second-write", "warn"), Till.class))
+                .getMessage();
+        assertTrue(refusal.contains("MUSTER-1515") && refusal.contains("withoutKey()"), refusal);
     }
 
     @Test
@@ -321,26 +262,13 @@ class InheritedKeysTest {
     }
 
     @Test
-    void aWriteThatFollowsAnInnerBlockWithoutTheKeyIsReported() {
-        CompletableFuture<Integer> gate = new CompletableFuture<>();
-        CallOptions inner = CallOptions.key("s-fee");
-        Supplier<CompletionStage<Integer>> fee =
-                () -> inner.call(() -> till.payStage("s-fee", 1).thenCompose(n -> gate));
+    void aWriteInTheCallbackOfAnotherLibraryIsReported() {
+        CompletableFuture<Integer> partner = new CompletableFuture<>();
         try (Warnings warnings = new Warnings()) {
-            CompletionStage<Integer> stage =
-                    CallOptions.key("s").call(() -> fee.get().thenCompose(n -> till.payStage("s", 1)));
-            gate.complete(0);
+            CompletionStage<Integer> stage = CallOptions.key("t").call(() -> partner.thenApply(n -> till.pay("t", 1)));
+            partner.complete(0);
             assertEquals(1, await(Uni.createFrom().completionStage(stage)));
-            Await.until(
-                    "the warning",
-                    Timeouts.seconds(10),
-                    () -> warnings.with("MUSTER-0119 a block has not used").size() == 1);
-
-            Uni<Integer> uni = CallOptions.key("t").call(() -> CallOptions.key("t-fee")
-                    .call(() -> till.payUni("t-fee"))
-                    .chain(() -> till.payUni("t")));
-            assertEquals(1, await(uni));
-            assertEquals(2, warnings.with("MUSTER-0119 a block has not used").size());
+            assertEquals(1, warnings.with("MUSTER-0119 a block has not used").size());
         }
     }
 
@@ -392,27 +320,23 @@ class InheritedKeysTest {
     }
 
     @Test
-    void workOnAnotherThreadIsRefusedBeforeItWrites() {
-        CompletableFuture<Integer> check = new CompletableFuture<>();
-        CallOptions keyed = CallOptions.key("i");
-        Supplier<Uni<Integer>> pending = () -> Uni.createFrom().completionStage(check::copy);
-        List<Supplier<?>> requests = List.of(
-                () -> keyed.call(() -> check.thenCompose(n -> till.payStage("i-late", 1))),
-                () -> await(keyed.call(() -> pending.get().chain(() -> till.payUni("i")))),
-                () -> await(keyed.call(
-                        () -> till.paidUni("i").chain(() -> pending.get()).chain(() -> till.payUni("i")))),
-                () -> keyed.call(() -> Multi.createFrom().item(1).call(() -> till.payUni("i"))));
-        for (Supplier<?> request : requests) {
-            String message =
-                    assertThrows(IllegalStateException.class, request::get).getMessage();
-            assertTrue(message.contains("Put the block around the write itself"), message);
+    void aCallbackAfterTheBlockIsOutsideItEvenIfTheBlockCompletesItsStage() {
+        for (boolean ownClass : List.of(false, true)) {
+            for (int i = 1; i <= 2; i++) {
+                String order = "i" + ownClass;
+                CompletableFuture<Integer> gate = new CompletableFuture<>();
+                CompletableFuture<Integer> promise =
+                        ownClass ? new CompletableFuture<>() {} : new CompletableFuture<>();
+                CompletableFuture<Integer> after = CallOptions.key(order)
+                        .call(() -> {
+                            till.paidStage(order).thenCompose(n -> gate).thenAccept(promise::complete);
+                            return promise;
+                        })
+                        .thenApply(n -> till.pay(order, 1));
+                gate.complete(0);
+                assertEquals(i, after.join());
+            }
         }
-        check.complete(0);
-        assertPaysOnce(
-                "i",
-                () -> await(pending.get()
-                        .emitOn(Thread::startVirtualThread)
-                        .chain(() -> keyed.call(() -> till.payUni("i")))));
     }
 
     @Test
@@ -431,8 +355,7 @@ class InheritedKeysTest {
 
         CallOptions alone = keyed.ignoringArguments().timeout(Duration.ofSeconds(30));
         assertEquals(20, alone.call(() -> till.pay("j", 25)));
-        assertEquals(20, alone.call(() -> INNER.call(() -> till.pay("j-inner", 20))));
-        assertEquals(20, alone.call(() -> INNER.call(() -> till.pay("j-inner", 25))));
+        assertEquals(20, alone.call(() -> INNER.call(() -> till.pay("j", 30))));
         assertEquals(
                 20,
                 alone.call(() -> till.payStage("j", 25)).toCompletableFuture().join());

@@ -165,6 +165,14 @@ public record WriteLookup(Host host, Group group, @Nullable Requests requests, R
         return found;
     }
 
+    /** Returns the result that a table keeps under a key, or null. It may be just past its window. */
+    public static byte @Nullable [] resultIn(IdempotencyKeys keys, String key) {
+        Stored stored = keys.result(key, 0);
+        return stored == null || stored.kind() != Applied.Kind.RESULT
+                ? null
+                : stored.result().clone();
+    }
+
     /** What a replica answers from. */
     public record Source(CommandHandler handler, ReplicatedState state, UUID cluster) {}
 

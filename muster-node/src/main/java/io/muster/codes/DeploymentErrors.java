@@ -54,6 +54,8 @@ public final class DeploymentErrors {
     public static final String PASSWORD_IN_LOG = "MUSTER-1148";
     public static final String ROLLBACK_IGNORED = "MUSTER-1153";
     public static final String OBSERVER_WRITES = "MUSTER-1154";
+    public static final String SECOND_WRITE = "MUSTER-1155";
+    public static final String WRITE_BEYOND_KEY = "MUSTER-1156";
     public static final String APPLY_BATCH_SIGNATURE = "MUSTER-1602";
     public static final String APPLY_BATCH_WRITES = "MUSTER-1603";
     public static final String MIGRATION = "MUSTER-1604";

@@ -30,8 +30,7 @@ enum OptionalModule {
             placement.drain=false sql.create-tables=true
             """),
     CDI("io.muster.cdi.extension.model.CdiKeys", """
-            checks.determinism=error idempotency.second-write=warn node.local services scheduling.adopt=false
-            sql.data-source
+            checks.determinism=error node.local services scheduling.adopt=false sql.data-source
             """),
     TEMPORAL("io.muster.temporal.TemporalKeys", """
             temporal.namespace=default temporal.task-queue temporal.tls temporal.tls-ca temporal.tls-certificate

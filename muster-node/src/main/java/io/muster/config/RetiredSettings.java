@@ -18,10 +18,17 @@ final class RetiredSettings {
      */
     private record Setting(String key, String only, String step) {}
 
-    private static final List<Setting> TABLE = List.of(new Setting(
-            "muster.exceptions",
-            "original",
-            "Catch the exception that the method throws, instead of ApplicationFailedException or MusterException"));
+    private static final List<Setting> TABLE = List.of(
+            new Setting(
+                    "muster.exceptions",
+                    "original",
+                    "Catch the exception that the method throws, instead of ApplicationFailedException or"
+                            + " MusterException"),
+            new Setting(
+                    "muster.idempotency.second-write",
+                    "error",
+                    "Give a second write in the block of a key its own key, or call it inside"
+                            + " CallOptions.withoutKey()"));
 
     private RetiredSettings() {}
 

@@ -23,7 +23,7 @@ class CallerInterceptor {
     @AroundInvoke
     @Nullable
     Object note(InvocationContext call) throws Exception {
-        CallerContext.note(call, lifecycle.sessions().current());
-        return lifecycle.meters().measure(call);
+        CallerContext caller = CallerContext.note(call, lifecycle.sessions().current());
+        return caller.carrying(call, lifecycle.meters().measure(call));
     }
 }

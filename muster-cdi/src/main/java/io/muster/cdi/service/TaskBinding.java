@@ -1,13 +1,13 @@
 package io.muster.cdi.service;
 
 import io.muster.MusterConfig;
-import io.muster.cdi.CallOptions;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.ClusterSingleton;
 import io.muster.cdi.extension.model.InjectionSite;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codes.DeploymentErrors;
+import io.muster.options.OptionScope;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
@@ -211,7 +211,13 @@ final class TaskBinding implements ServiceBinding {
         }
         String key = (run.triggered() ? "muster-trigger:" : "muster-schedule:")
                 + UUID.nameUUIDFromBytes(run.name().getBytes(StandardCharsets.UTF_8)) + ":" + run.scheduledTime();
-        // In an inner block, each write gets a key of its own, so that an interceptor of the method may write too.
-        CallOptions.key(key).run(() -> CallOptions.optionalKey(null).run(() -> beans.run(bean, method, arguments)));
+        // An interceptor of the method may write too, so the key must not cover it.
+        OptionScope outer = OptionScope.swap(OptionScope.of(
+                new OptionScope.Options(key, null, null, null, null, false, OptionScope.Coverage.FIRST_CALL)));
+        try {
+            beans.run(bean, method, arguments);
+        } finally {
+            OptionScope.swap(outer);
+        }
     }
 }

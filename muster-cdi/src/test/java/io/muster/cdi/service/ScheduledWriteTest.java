@@ -108,13 +108,14 @@ class ScheduledWriteTest {
         assertEquals(
                 List.of(RunRecord.Outcome.OK),
                 schedules.records(NAME).stream().map(RunRecord::outcome).toList());
-        assertEquals(List.of(1, 1), sim.bean(other, Interest.class).counts());
+        // The key of the run covers its write, but not that of the interceptor.
+        assertEquals(List.of(1, 2), sim.bean(other, Interest.class).counts());
 
         for (int i = 0; i < 2; i++) {
             schedules.trigger(NAME);
             sim.advance(Duration.ofSeconds(5));
         }
         sim.advance(Duration.ofSeconds(90));
-        assertEquals(List.of(4, 4), sim.bean(other, Interest.class).counts());
+        assertEquals(List.of(4, 5), sim.bean(other, Interest.class).counts());
     }
 }

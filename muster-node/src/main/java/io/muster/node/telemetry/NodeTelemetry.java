@@ -6,6 +6,7 @@ import io.muster.apply.Envelope;
 import io.muster.apply.IdempotencyKeys;
 import io.muster.apply.KeySizes;
 import io.muster.apply.MalformedEnvelopeException;
+import io.muster.apply.WriteLookup;
 import io.muster.config.HeapBudget;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -352,6 +353,11 @@ public final class NodeTelemetry
     @Override
     public boolean holdsKey(String group, String key) {
         return keys.apply(group).filter(table -> table.contains(key)).isPresent();
+    }
+
+    @Override
+    public byte @Nullable [] resultOf(String group, String key) {
+        return keys.apply(group).map(table -> WriteLookup.resultIn(table, key)).orElse(null);
     }
 
     void share(HeapBudget budget) {

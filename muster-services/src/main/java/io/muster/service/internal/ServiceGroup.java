@@ -3,12 +3,15 @@ package io.muster.service.internal;
 import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.Host;
+import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.NoQuorumException;
 import io.muster.Outcome;
+import io.muster.ServiceException;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
+import io.muster.apply.KeySizes;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +40,8 @@ public final class ServiceGroup<C, R> {
     private CompletableFuture<?> raising = CompletableFuture.completedFuture(true);
 
     private volatile @Nullable Queries queries;
+
+    private volatile Function<String, @Nullable Bytes> storedReplies = key -> null;
 
     /** What a group needs from its named queries. */
     public interface Queries {
@@ -126,7 +131,39 @@ public final class ServiceGroup<C, R> {
     public R call(C command, WriteOptions options) {
         WorkflowThread.forbid("a service");
         reachFloor(options);
-        return state.reply(group.call(state.encodeToSubmit(command), options));
+        try {
+            return state.reply(group.call(state.encodeToSubmit(command), options));
+        } catch (IdempotencyConflictException conflict) {
+            return stored(RequestKey.ignoresArguments() ? options.idempotencyKey() : null)
+                    .orElseThrow(() -> conflict);
+        }
+    }
+
+    /** Returns the reply that the group keeps under an idempotency key. It is empty for null. */
+    public Optional<R> stored(@Nullable String key) {
+        try {
+            return Optional.ofNullable(key).map(storedReplies).map(bytes -> state.reply(bytes.array()));
+        } catch (ServiceException olderLeader) {
+            return Optional.empty();
+        }
+    }
+
+    /** Lets {@link #stored} use a named query, which this node also answers. Call it at the start. */
+    public void serveStoredReplies() {
+        var query = ServiceQuery.declare(
+                this, "reply", String.class, Bytes.class, key -> localReply(node, group.name(), key));
+        findStoredReplies(key -> query.read(Consistency.LINEARIZABLE, key));
+    }
+
+    /** Sets the query of {@link #stored}, for a group whose replica may be elsewhere. */
+    public void findStoredReplies(Function<String, @Nullable Bytes> query) {
+        storedReplies = query;
+    }
+
+    /** Returns the encoded reply that a node's replica keeps under an idempotency key, or null. */
+    public static @Nullable Bytes localReply(MusterNode node, String group, String key) {
+        byte[] reply = node.telemetry() instanceof KeySizes keys ? keys.resultOf(group, key) : null;
+        return reply == null ? null : Bytes.of(reply);
     }
 
     /**

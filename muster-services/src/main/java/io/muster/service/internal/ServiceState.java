@@ -85,7 +85,11 @@ public final class ServiceState<C, R> implements CommandHandler, LeadingHandler,
     }
 
     R reply(CommandResult result) {
-        return Objects.requireNonNull(replies.decode(result.bytes()));
+        return reply(result.bytes());
+    }
+
+    R reply(byte[] bytes) {
+        return Objects.requireNonNull(replies.decode(bytes));
     }
 
     Tables tables() {

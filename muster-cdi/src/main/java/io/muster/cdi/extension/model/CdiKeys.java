@@ -16,11 +16,6 @@ public final class CdiKeys implements ModuleKeys {
             .describe("Effect of a finding that can fork or lose data, unless `@DeterminismReviewed` acknowledges it:"
                     + " `error` fails the deployment, `warn` only logs it.");
 
-    public static final ConfigKey<String> SECOND_WRITE = KEYS.choice("muster.idempotency.second-write", "warn", "error")
-            .byDefault("warn")
-            .describe("Effect of a second write under one key if either write is in an inner block of `CallOptions`:"
-                    + " `error` refuses it, `warn` runs it.");
-
     public static final ConfigKey<Optional<String>> NODE_LOCAL = KEYS.text("muster.node.local")
             .optional()
             .describe("Class path files and properties that differ between nodes and do not affect the state, such as"

@@ -11,6 +11,8 @@ import io.muster.cdi.Bulk;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.replica.ResultCodec;
 import io.muster.codec.RecentFailures;
+import io.muster.options.OptionScope;
+import io.muster.options.ScopedStage;
 import io.muster.read.ClientSession;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +66,7 @@ final class BulkCall implements Bulk.Call {
         BulkResult<byte[]> results;
         try {
             try {
-                results = commit.attempt.send(() -> group.callAll(commit.commands(), commit.options()));
+                results = group.callAll(commit.commands(), commit.options());
             } catch (IdempotencyConflictException e) {
                 results = commit.split(router.replies().awaitFirst(group, commit.attempt, session, e), e);
             }
@@ -76,10 +78,12 @@ final class BulkCall implements Bulk.Call {
 
     @Override
     public CompletionStage<BulkResult<@Nullable Object>> commitAsync(List<Bulk.Call> all) {
-        Commit commit = new Commit(all);
+        return ScopedStage.of(OptionScope.current(), submit(new Commit(all)));
+    }
+
+    private CompletableFuture<BulkResult<@Nullable Object>> submit(Commit commit) {
         try {
-            return commit.attempt
-                    .submit(() -> group.submitAll(commit.commands(), commit.options()))
+            return group.submitAll(commit.commands(), commit.options())
                     .exceptionallyCompose(
                             failure -> CallRouter.causeOf(failure) instanceof IdempotencyConflictException e
                                     ? router.replies()
@@ -113,7 +117,7 @@ final class BulkCall implements Bulk.Call {
                     .map(call -> call.timeout)
                     .max(Comparator.naturalOrder())
                     .orElse(timeout);
-            attempt = WriteInvocation.ofBulk(longest, router.secondWrites());
+            attempt = WriteInvocation.ofBulk(longest);
         }
 
         List<byte[]> commands() {
@@ -121,8 +125,7 @@ final class BulkCall implements Bulk.Call {
         }
 
         WriteOptions options() {
-            return attempt.options(
-                    group, calls.stream().allMatch(call -> call.method.forward()), router.secondWrites());
+            return attempt.options(group, calls.stream().allMatch(call -> call.method.forward()));
         }
 
         /** Returns the results of the first call with the key. Another number of writes is still a conflict. */

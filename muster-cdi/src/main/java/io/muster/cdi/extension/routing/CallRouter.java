@@ -27,13 +27,14 @@ import io.muster.cdi.extension.replica.RemoteReads;
 import io.muster.cdi.extension.replica.ReplicaInstances;
 import io.muster.cdi.extension.replica.ReplicaScope;
 import io.muster.cdi.extension.replica.ResultCodec;
-import io.muster.cdi.options.OptionScope;
 import io.muster.cdi.result.ResultForms;
 import io.muster.codec.RecentFailures;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
+import io.muster.options.OptionScope;
+import io.muster.options.ScopedStage;
 import io.muster.read.ReadOptions;
 import io.muster.release.ContextUse;
 import io.muster.release.PortableQuery;
@@ -69,7 +70,6 @@ public final class CallRouter {
     private final @Nullable CallObserver observer;
     private final RequestPropagation requests = new RequestPropagation();
     private final WriteReplies replies;
-    private final SecondWrites secondWrites;
     private volatile StartupCalls startup = new StartupCalls();
 
     public CallRouter(
@@ -92,15 +92,10 @@ public final class CallRouter {
         this.defaults = defaults;
         this.threadBound = threadBound;
         this.replies = new WriteReplies(node, machines);
-        this.secondWrites = new SecondWrites(node);
     }
 
     WriteReplies replies() {
         return replies;
-    }
-
-    SecondWrites secondWrites() {
-        return secondWrites;
     }
 
     /** Sets the record of the writes that a reset of a test repeats. */
@@ -129,7 +124,7 @@ public final class CallRouter {
             observer.afterCall(bean, method, result);
         }
         return method.invoker().isAsync() && result instanceof CompletableFuture<?> stage
-                ? Stages.asDeclared(method.invoker().method(), stage)
+                ? Stages.asDeclared(method.invoker().method(), ScopedStage.of(caller.scope(), stage))
                 : result;
     }
 
@@ -169,7 +164,7 @@ public final class CallRouter {
     private @Nullable Object write(
             InvocationContext call, CallerContext caller, ReplicatedBean<?> bean, WriteMethod method) throws Exception {
         Group group = groupOf(bean, caller);
-        WriteInvocation attempt = WriteInvocation.of(call, caller, method, defaults.writeTimeout(), secondWrites);
+        WriteInvocation attempt = WriteInvocation.of(call, caller, method, defaults.writeTimeout());
         Bulk.Recording bulk = caller.bulk();
         if (bulk != null) {
             byte[] command = encode(call, bean, method, attempt);
@@ -179,7 +174,6 @@ public final class CallRouter {
         if (!method.invoker().isAsync()) {
             return open(method, attempt, awaitWrite(call, caller, bean, method, group, attempt));
         }
-        caller.onWrite();
         if (requests.shouldWait(method.invoker().method())) {
             try {
                 Reply reply = awaitWrite(call, caller, bean, method, group, attempt);
@@ -211,8 +205,7 @@ public final class CallRouter {
             if (result == null) {
                 byte[] command = encode(call, bean, method, attempt);
                 try {
-                    result = attempt.send(
-                            () -> group.call(command, attempt.options(group, method.forward(), secondWrites)));
+                    result = group.call(command, attempt.options(group, method.forward()));
                 } catch (IdempotencyConflictException e) {
                     result = replies.awaitFirst(group, attempt, caller.session(), e);
                 }
@@ -246,7 +239,7 @@ public final class CallRouter {
         }
         try {
             byte[] command = encode(call, bean, method, attempt);
-            return attempt.submit(() -> group.submit(command, attempt.options(group, method.forward(), secondWrites)));
+            return group.submit(command, attempt.options(group, method.forward()));
         } catch (MusterException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -376,8 +369,7 @@ public final class CallRouter {
         if (query.contextUse() != ContextUse.CERTAIN
                 && !requests.shouldWait(method.invoker().method())) {
             Executor inRequest = requests.capture();
-            Runnable task = caller.scope() == null ? read : caller.scope().carry(read);
-            stage.start(node.get().host(), () -> inRequest.execute(task));
+            stage.start(node.get().host(), () -> inRequest.execute(read));
         } else {
             read.run();
         }

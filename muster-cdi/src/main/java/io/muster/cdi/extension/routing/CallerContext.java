@@ -1,11 +1,11 @@
 package io.muster.cdi.extension.routing;
 
 import io.muster.cdi.Bulk;
-import io.muster.cdi.extension.model.WriteAnnotations;
-import io.muster.cdi.options.OptionScope;
-import io.muster.platform.DeferredTypes;
+import io.muster.options.OptionScope;
+import io.muster.options.ScopedStage;
 import io.muster.read.ClientSession;
 import jakarta.interceptor.InvocationContext;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,20 +22,23 @@ public record CallerContext(
     private static final String NAME = "io.muster.cdi.caller";
 
     /** Captures the calling thread's context, and stores it in the call. */
-    public static void note(InvocationContext call, ClientSession session) {
-        boolean deferred = DeferredTypes.isDeferred(call.getMethod().getReturnType());
+    public static CallerContext note(InvocationContext call, ClientSession session) {
         CallerContext caller = capture(session, true);
         call.getContextData().put(NAME, caller);
-        if (deferred && caller.scope != null && WriteAnnotations.isWrite(call.getMethod())) {
-            caller.onWrite();
+        if (caller.scope != null && caller.scope.options().coverage() == OptionScope.Coverage.FIRST_CALL) {
+            OptionScope.swap(null);
         }
+        return caller;
     }
 
-    /** Records that a write has the block's key, so that the block may return before the write takes that key. */
-    void onWrite() {
-        if (scope != null && scope.claim() != null && bulk == null) {
-            scope.claim().reach();
-        }
+    /** Returns the result of a call, whose stage carries the caller's key even if an interceptor has replaced it. */
+    @SuppressWarnings("FutureReturnValueIgnored") // it is the result of the call
+    public @Nullable Object carrying(InvocationContext call, @Nullable Object result) {
+        return result instanceof CompletableFuture<?> stage
+                        && !(stage instanceof ScopedStage)
+                        && call.getMethod().getReturnType().isAssignableFrom(CompletableFuture.class)
+                ? ScopedStage.of(scope, stage)
+                : result;
     }
 
     /** Captures the context of a call that reaches the router once, on the calling thread. */

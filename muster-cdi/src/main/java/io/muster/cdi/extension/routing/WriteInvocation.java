@@ -4,7 +4,6 @@ import io.muster.CommandId;
 import io.muster.CommandResult;
 import io.muster.CommandTimeoutException;
 import io.muster.Group;
-import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.OverloadedException;
@@ -12,15 +11,12 @@ import io.muster.WriteOptions;
 import io.muster.apply.RefusedIds;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.WriteAnnotations;
-import io.muster.cdi.options.KeyClaim;
-import io.muster.cdi.options.OptionScope;
-import io.muster.cdi.options.OptionScope.Place;
-import io.muster.cdi.options.UnusedKeys;
+import io.muster.options.KeyClaim;
+import io.muster.options.OptionScope;
+import io.muster.options.UnusedKeys;
 import jakarta.interceptor.InvocationContext;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +28,8 @@ import org.jspecify.annotations.Nullable;
 public final class WriteInvocation {
     private static final String NAME = "io.muster.cdi.attempt";
 
+    private final @Nullable OptionScope scope;
     private final @Nullable KeyClaim claim;
-    private final Place place;
-    private final boolean onlyOne;
-    private final boolean keyAlone;
     private final String write;
     private final Duration timeout;
     private volatile @Nullable CommandId id;
@@ -46,51 +40,40 @@ public final class WriteInvocation {
     private volatile @Nullable CommandResult returned;
     /** Whether an attempt may have reached the log. No later failure is then definite. */
     private volatile boolean ambiguous;
-    /** What this write has taken of the key or the command id of the options block, or null. */
-    private volatile KeyClaim.@Nullable Share share;
-    /** Whether the inherited key has conflicted, so that all further attempts go without it. */
-    private volatile boolean keyless;
+    /** Whether this write holds the key or the command id of the options block. */
+    private volatile boolean taken;
     /** Whether an attempt is in progress. */
     private volatile boolean open;
     /** Whether attempts overlapped, as after an asynchronous timeout. No failure is then definite. */
     private volatile boolean overlapped;
 
-    private WriteInvocation(@Nullable OptionScope scope, String write, Duration fallback, boolean onlyOne) {
-        this.claim = scope == null ? null : scope.claim();
-        this.place = scope == null ? Place.OWN : scope.place();
-        this.onlyOne = onlyOne;
-        this.keyAlone = scope != null && scope.keyAlone();
+    private WriteInvocation(@Nullable OptionScope scope, String write, Duration fallback) {
+        this.scope = scope;
+        this.claim = OptionScope.claimOf(scope);
         this.write = write;
         this.timeout = scope == null
                 ? fallback
                 : Objects.requireNonNullElse(scope.options().timeout(), fallback);
-        this.id = claim == null ? null : claim.id(claim.next(write, place, onlyOne));
+        this.id = claim == null ? null : claim.id();
         // A caller that supplies an id may have used it before.
         this.ambiguous = id != null;
     }
 
     /** Begins an attempt of the logical call that an invocation belongs to. */
-    static WriteInvocation of(
-            InvocationContext call, CallerContext caller, WriteMethod method, Duration fallback, SecondWrites second) {
+    static WriteInvocation of(InvocationContext call, CallerContext caller, WriteMethod method, Duration fallback) {
         Duration timeout = method.timeout() == null ? fallback : method.timeout();
         if (!caller.intercepted()) {
-            return create(caller.scope(), method.where(), timeout, second);
+            return new WriteInvocation(caller.scope(), method.where(), timeout);
         }
         WriteInvocation attempt = (WriteInvocation) call.getContextData()
-                .computeIfAbsent(NAME, name -> create(caller.scope(), method.where(), timeout, second));
+                .computeIfAbsent(NAME, name -> new WriteInvocation(caller.scope(), method.where(), timeout));
         attempt.begin();
         return attempt;
     }
 
-    private static WriteInvocation create(
-            @Nullable OptionScope scope, String write, Duration fallback, SecondWrites second) {
-        boolean inherits = scope != null && scope.claim() != null && scope.place() != Place.OWN;
-        return new WriteInvocation(scope, write, fallback, inherits && second.areRefused());
-    }
-
     /** Begins the commit of a bulk write, with the options of the calling thread. */
-    static WriteInvocation ofBulk(Duration fallback, SecondWrites second) {
-        return create(OptionScope.current(), "Bulk.commit()", fallback, second);
+    static WriteInvocation ofBulk(Duration fallback) {
+        return new WriteInvocation(OptionScope.current(), "Bulk.commit()", fallback);
     }
 
     private synchronized void begin() {
@@ -110,7 +93,7 @@ public final class WriteInvocation {
             return earlier.failed(failure);
         }
         return WriteAnnotations.isWrite(call.getMethod())
-                ? new WriteInvocation(caller.scope(), "", Duration.ZERO, true).failed(failure)
+                ? new WriteInvocation(caller.scope(), "", Duration.ZERO).failed(failure)
                 : failure;
     }
 
@@ -125,15 +108,12 @@ public final class WriteInvocation {
      *
      * @throws IllegalStateException if another write has claimed the block's idempotency key and command id
      */
-    WriteOptions options(Group group, boolean forward, SecondWrites secondWrites) {
-        if (claim != null && share == null) {
-            share = claim.take(write, place, onlyOne);
+    WriteOptions options(Group group, boolean forward) {
+        if (claim != null && !taken) {
+            claim.take(write);
+            taken = true;
         }
-        if (claim == null) {
-            UnusedKeys.countKeylessWrite();
-        } else if (keyless || share == KeyClaim.Share.NONE) {
-            secondWrites.report(write);
-        }
+        UnusedKeys.countWrite(scope);
         CommandId known = id;
         if (known == null) {
             known = group.newCommand();
@@ -143,55 +123,15 @@ public final class WriteInvocation {
         return new WriteOptions(timeout, known, key(), forward);
     }
 
-    /** Sends the write, and sends it again without its key if that is only inherited and has conflicted. */
-    <T> T send(Supplier<T> command) {
-        try {
-            return command.get();
-        } catch (IdempotencyConflictException e) {
-            if (!mayDropKey()) {
-                throw e;
-            }
-            dropKey();
-            return command.get();
-        }
-    }
-
-    /** Like {@link #send}, but does not wait. */
-    <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> command) {
-        CompletableFuture<T> sent = command.get();
-        if (!mayDropKey()) {
-            return sent;
-        }
-        return sent.exceptionallyCompose(failure -> {
-            if (CallRouter.causeOf(failure) instanceof IdempotencyConflictException) {
-                dropKey();
-                return command.get();
-            }
-            return CompletableFuture.failedFuture(failure);
-        });
-    }
-
-    private boolean mayDropKey() {
-        return claim != null && place == Place.INNER && !onlyOne && !keyAlone;
-    }
-
-    private void dropKey() {
-        keyless = true;
-        id = null;
-    }
-
     /** Returns the idempotency key of the call, or null. */
     @Nullable
     String key() {
-        KeyClaim.Share taken = share;
-        return claim == null || keyless
-                ? null
-                : claim.key(taken == null ? claim.next(write, place, onlyOne) : taken, write);
+        return claim == null ? null : claim.key();
     }
 
     /** Returns whether a conflict of the key gives way to the result of the first call. */
     boolean keyAlone() {
-        return keyAlone;
+        return scope != null && scope.keyAlone();
     }
 
     /**
@@ -228,10 +168,9 @@ public final class WriteInvocation {
     MusterException failed(MusterException failure) {
         // Adopt the id that was used: the node assigns a new one if the session expired before the call was sent.
         failure.commandId().ifPresent(used -> id = used);
-        KeyClaim.Share taken = share;
-        if (claim != null && taken != null) {
-            share = null;
-            claim.giveBack(taken, write);
+        if (claim != null && taken) {
+            taken = false;
+            claim.giveBack();
         }
         if (failure.outcome() == Outcome.UNKNOWN) {
             ambiguous = true;

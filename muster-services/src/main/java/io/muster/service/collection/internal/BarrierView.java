@@ -33,6 +33,7 @@ record BarrierView(DataAccess access) implements ClusterBarrier, View<ClusterBar
             throw new IllegalArgumentException(
                     "the barrier '" + name() + "' with " + parties + " parties: use 1 to " + PARTIES_MAX);
         }
+        access.refuseKey("await");
         Bytes encoded = Bytes.of(Names.check("party", party).getBytes(StandardCharsets.UTF_8));
         Bytes id = access.waiters().nextCall();
         access.admit(id, encoded);

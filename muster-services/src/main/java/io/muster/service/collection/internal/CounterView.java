@@ -3,6 +3,7 @@ package io.muster.service.collection.internal;
 import io.muster.WriteOptions;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.RequestKey;
 
 /** Implements {@link ReplicatedCounter} as a reference that is empty while the counter is 0. */
 record CounterView(RefView<Long> ref) implements ReplicatedCounter, View<ReplicatedCounter> {
@@ -28,7 +29,9 @@ record CounterView(RefView<Long> ref) implements ReplicatedCounter, View<Replica
 
     @Override
     public long add(long delta) {
-        return add(delta, access().group().options());
+        return RequestKey.write(
+                access().change(),
+                () -> add(delta, RequestKey.next(access().group().options())));
     }
 
     @Override

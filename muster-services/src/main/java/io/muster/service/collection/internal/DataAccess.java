@@ -2,12 +2,16 @@ package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterException;
+import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
+import io.muster.options.OptionScope;
+import io.muster.options.ScopedStage;
 import io.muster.read.StaleReadException;
 import io.muster.service.internal.AppliedCallException;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
@@ -128,7 +132,7 @@ record DataAccess(
         } else {
             awaitVersion(version, 0, deadline, reached);
         }
-        return reached;
+        return ScopedStage.of(OptionScope.current(), reached);
     }
 
     /**
@@ -169,10 +173,23 @@ record DataAccess(
                         entry -> update(entry.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
     }
 
+    /** Writes a command as the write of the caller's block. */
     DataReply write(DataCommand.Typed command) {
-        return write(command, group.options());
+        checkWritable();
+        return RequestKey.write(change(), () -> write(command, RequestKey.next(group.options())));
     }
 
+    /** Returns the name of a write to this collection, for {@link RequestKey}. */
+    String change() {
+        return "a change to '" + name + "'";
+    }
+
+    /** Throws if the caller's block has a key, which cannot cover a method with several commands. */
+    void refuseKey(String method) {
+        RequestKey.refuse(method + " on '" + name + "'");
+    }
+
+    /** Writes a command that does not count as the write of the caller's block. */
     DataReply write(DataCommand.Typed command, WriteOptions options) {
         checkWritable();
         // Checks the stored types before the write, because a command may remove a value that then cannot be decoded.
@@ -239,6 +256,11 @@ record DataAccess(
         try {
             return decoder.get();
         } catch (ServiceException unreadable) {
+            if (RequestKey.isPresent()) {
+                // Each repetition would put the value back again.
+                throw new AppliedCallException(
+                        "the call has taken a value from '" + name + "', which its key keeps", unreadable);
+            }
             String fate;
             try {
                 fate = putBack.getAsBoolean() ? "has put it back" : "a later write has taken its place";
@@ -266,7 +288,14 @@ record DataAccess(
 
     void admit(long growth) {
         stored.beforeWrite();
-        space.admit(growth);
+        try {
+            space.admit(growth);
+        } catch (OverloadedException full) {
+            // A repetition only fetches its result.
+            if (group.stored(RequestKey.first()).isEmpty()) {
+                throw full;
+            }
+        }
     }
 
     /** Returns the value that a command replaced, removed or left unchanged, or null. */

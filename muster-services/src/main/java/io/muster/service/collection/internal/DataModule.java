@@ -18,6 +18,7 @@ import io.muster.service.collection.ReplicatedRef;
 import io.muster.service.collection.ReplicatedSet;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
@@ -315,17 +316,21 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     }
 
     private void write(DataCommand.Named command) {
-        running().guard().write(command, running().group().options());
+        RequestKey.run("a change to '" + command.name() + "'", () -> running()
+                .guard()
+                .write(command, RequestKey.next(running().group().options())));
     }
 
     @Override
     public void restrict(String name, String claim, String value) {
+        RequestKey.refuse("ReplicatedCollections.restrict");
         var required = new Restrictions.Claim(Names.check("claim", claim), Names.check("claim's value", value));
         running().guard().restrict(Names.check("collection", name), required);
     }
 
     @Override
     public void unrestrict(String name) {
+        RequestKey.refuse("ReplicatedCollections.unrestrict");
         // Skips the command if there is no restriction, because it would needlessly raise the command level.
         if (!restrictions(name).isEmpty()) {
             write(new DataCommand.Restrict(name, null));

@@ -40,6 +40,7 @@ final class DataSpace {
         this.table = table;
         this.limit = limit;
         this.estimateUntil = group.host().nanoTime();
+        group.serveStoredReplies();
         this.usage = ServiceQuery.declare(
                 group,
                 "space",

@@ -4,6 +4,7 @@ import io.muster.Consistency;
 import io.muster.WriteOptions;
 import io.muster.service.collection.ReplicatedQueue;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.RequestKey;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -30,7 +31,9 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
 
     @Override
     public void addAll(Collection<? extends E> elements) {
-        append(elements, access.group().options());
+        RequestKey.run(
+                access.change(),
+                () -> append(elements, RequestKey.next(access.group().options())));
     }
 
     private void append(Collection<? extends E> elements, WriteOptions options) {
@@ -54,7 +57,9 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
     /** Takes an element if one is available. It checks with a read first, so that an idle consumer writes nothing. */
     private Optional<Delivery<E>> tryTake(DataCommand.Take take, boolean fresh) {
         DataTable.Usage local = access.table().usage(name());
-        boolean available = local.entries() > local.taken()
+        // A repetition gets its delivery from an empty queue too.
+        boolean available = RequestKey.isPresent()
+                || local.entries() > local.taken()
                 || access.at(fresh ? Consistency.LINEARIZABLE : Consistency.LOCAL)
                                 .count(new DataQuery.Available())
                         > 0;
@@ -87,6 +92,7 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
 
     @Override
     public Delivery<E> take(Duration wait, Duration timeToProcess) throws InterruptedException, TimeoutException {
+        access.refuseKey("take");
         DataCommand.Take take = command(timeToProcess);
         Waiters.Goal<Delivery<E>> element = new Waiters.Goal<>() {
             @Override
@@ -179,7 +185,8 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
 
         private boolean settle(DataCommand.Settlement how, long millis) {
             var settle = new DataCommand.Settle(access.name(), access.type(), delivered.key(), token(), how, millis);
-            return access.write(settle) instanceof DataReply.Done;
+            // The token is a key of its own.
+            return access.write(settle, access.group().options()) instanceof DataReply.Done;
         }
 
         @Override

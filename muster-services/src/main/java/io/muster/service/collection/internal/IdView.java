@@ -22,7 +22,8 @@ record IdView(DataAccess access) implements IdSequence, View<IdSequence> {
             throw new IllegalArgumentException(
                     "a block of " + count + " ids of '" + name() + "': use 1 to " + BLOCK_MAX);
         }
-        return ((DataReply.Count) access.write(new DataCommand.DrawIds(name(), access.type(), count))).value();
+        var draw = new DataCommand.DrawIds(name(), access.type(), count);
+        return ((DataReply.Count) access.write(draw, access.group().options())).value();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.muster.service.collection.internal;
 
 import java.util.AbstractSet;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.Spliterator;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,12 @@ class KeyView<K> extends AbstractSet<K> {
     @Override
     public boolean remove(@Nullable Object key) {
         return map.discard(key);
+    }
+
+    @Override
+    public boolean removeAll(Collection<?> keys) {
+        map.access().refuseKey("removeAll");
+        return super.removeAll(keys);
     }
 
     @Override

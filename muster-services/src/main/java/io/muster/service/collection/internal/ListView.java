@@ -173,6 +173,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
     @Override
     public void replaceAll(UnaryOperator<E> function) {
         Objects.requireNonNull(function, "function");
+        access.refuseKey("replaceAll");
         int index = 0;
         for (Iterator<Bytes> all = iterator(value -> value); all.hasNext(); index++) {
             Bytes old = all.next();
@@ -187,6 +188,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
     /** Sorts by swapping elements, so that neither a failure nor another writer can make it lose or duplicate one. */
     @Override
     public void sort(@Nullable Comparator<? super E> order) {
+        access.refuseKey("sort");
         List<E> content = new ArrayList<>();
         forEach(content::add);
         Comparator<? super E> effective =
@@ -219,6 +221,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
 
     @Override
     public boolean remove(@Nullable Object element) {
+        access.refuseKey("a removal by value");
         Runnable limit = access.contentionLimit();
         while (true) {
             try {
@@ -227,6 +230,12 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
                 limit.run();
             }
         }
+    }
+
+    @Override
+    protected void removeRange(int from, int to) {
+        access.refuseKey("the removal of a range");
+        super.removeRange(from, to);
     }
 
     private boolean removeFirstMatch(Predicate<Bytes> matches) {

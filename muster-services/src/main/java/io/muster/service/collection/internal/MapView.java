@@ -3,6 +3,7 @@ package io.muster.service.collection.internal;
 import io.muster.service.collection.Change;
 import io.muster.service.collection.ReplicatedMap;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.RequestKey;
 import java.time.Duration;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -151,6 +152,17 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
         return slots.compute(keys.encode(key), present -> function.apply(key, present));
     }
 
+    /** Loads a value as a cache does, which is no write of the caller's block. */
+    @Override
+    public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> function) {
+        given(function);
+        V present = get(key);
+        V loaded = present == null ? function.apply(key) : null;
+        return loaded == null
+                ? present
+                : Objects.requireNonNullElse(RequestKey.exempt(() -> putIfAbsent(key, loaded)), loaded);
+    }
+
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
         given(function);
@@ -191,6 +203,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
 
     /** Removes at most {@code max} entries that pass a test. An entry that has changed since its test stays. */
     private boolean removeMatching(Predicate<DataReply.Item> test, long max) {
+        access.refuseKey("a removal by value");
         long removed = 0;
         for (Iterator<DataReply.Item> all = iterator(item -> item); removed < max && all.hasNext(); ) {
             DataReply.Item item = all.next();
@@ -286,6 +299,12 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
             public boolean removeIf(Predicate<? super Entry<K, V>> filter) {
                 given(filter);
                 return removeMatching(item -> filter.test(entry(item)), Long.MAX_VALUE);
+            }
+
+            @Override
+            public boolean removeAll(Collection<?> entries) {
+                access.refuseKey("removeAll");
+                return super.removeAll(entries);
             }
 
             @Override

@@ -1,5 +1,6 @@
 package io.muster.service.collection.internal;
 
+import io.muster.service.internal.RequestKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -79,6 +80,7 @@ final class PageIterator<T> implements Iterator<T> {
                 if (element == null) {
                     throw new IllegalStateException("call next before remove");
                 }
+                RequestKey.refuse("a removal through an iterator");
                 remove.accept(element);
                 removable = null;
             }

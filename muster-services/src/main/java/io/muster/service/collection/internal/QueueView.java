@@ -4,6 +4,7 @@ import io.muster.Consistency;
 import io.muster.ServiceException;
 import io.muster.service.collection.ReplicatedPriorityQueue;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.RequestKey;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -120,6 +121,10 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
      */
     @Override
     public boolean compareAndSet(K key, V expected, V value) {
+        return RequestKey.write(access.change(), () -> replaceEqual(key, expected, value));
+    }
+
+    private boolean replaceEqual(K key, V expected, V value) {
         Runnable limit = access.contentionLimit();
         Bytes hash = values.encode(expected).hash();
         while (setValue(keys.encode(key), hash, values.encode(value)) instanceof DataReply.Unchanged present) {
@@ -192,7 +197,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
     }
 
     private Optional<Item<K, V>> poll(boolean highest) {
-        if (values.outdated()) {
+        if (values.outdated() && !RequestKey.isPresent()) {
             return pollIfReadable(highest);
         }
         check(new DataQuery.Extreme(highest), this::decodeWhole);

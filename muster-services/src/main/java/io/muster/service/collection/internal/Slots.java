@@ -3,6 +3,7 @@ package io.muster.service.collection.internal;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.RequestKey;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,10 @@ record Slots<V>(DataAccess access, Element<V> values) {
         if (next != null) {
             values.beforeOverwrite(() -> access.at(Consistency.LINEARIZABLE).find(key));
         }
-        if (values.mayRefuse()) {
+        if (values.mayRefuse() && RequestKey.isPresent()) {
+            // A repetition must send the same command, so that cannot depend on the present value.
+            var unused = guess(key);
+        } else if (values.mayRefuse()) {
             access.checkWritable();
             Runnable limit = access.contentionLimit();
             Present<V> present = guess(key);
@@ -88,6 +92,10 @@ record Slots<V>(DataAccess access, Element<V> values) {
      * class has gained a field. A second write then compares with the stored bytes.
      */
     boolean compareAndSet(Bytes key, @Nullable V expected, @Nullable V value) {
+        return RequestKey.write(access.change(), () -> replaceEqual(key, expected, value));
+    }
+
+    private boolean replaceEqual(Bytes key, @Nullable V expected, @Nullable V value) {
         Runnable limit = access.contentionLimit();
         Bytes bytes = encode(expected);
         while (access.swap(key, bytes, encode(value)) instanceof DataReply.Unchanged present) {
@@ -105,6 +113,7 @@ record Slots<V>(DataAccess access, Element<V> values) {
     @Nullable
     V compute(Bytes key, Function<@Nullable V, @Nullable V> function) {
         access.checkWritable();
+        access.refuseKey("an update by a function");
         Runnable limit = access.contentionLimit();
         Bytes before = access.at(Consistency.LINEARIZABLE).find(key);
         while (true) {

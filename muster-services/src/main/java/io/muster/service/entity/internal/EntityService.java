@@ -16,6 +16,7 @@ import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.MessageIds;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
@@ -181,6 +182,7 @@ final class EntityService implements ClusterEntities {
     public boolean deleteState(String type, String id) {
         Address address =
                 new Address(Names.check("type of entities", type), Names.check("member of '" + type + "'", id));
+        RequestKey.refuse("ClusterEntities.deleteState");
         boolean deleted = false;
         for (String group : shards.layout().groups()) {
             ShardId shard = shards.layout().locate(group, type, id);
@@ -241,7 +243,10 @@ final class EntityService implements ClusterEntities {
     private boolean change(String messageId, InboxCommand command) {
         return MessageIds.shard(messageId)
                 .filter(shards.layout().all()::contains)
-                .map(shard -> shards.call(shard, command, shards.options()).position() != 0)
+                .map(shard -> RequestKey.write(
+                        "a change to message " + messageId,
+                        () -> shards.call(shard, command, RequestKey.next(shards.options()))))
+                .map(receipt -> receipt.position() != 0)
                 .orElse(false);
     }
 
@@ -273,6 +278,9 @@ final class EntityService implements ClusterEntities {
         @Override
         public List<String> tellAll(
                 Collection<String> ids, @Nullable String key, Function<String, EntityRef.Tell<T>> tells) {
+            if (key == null) {
+                RequestKey.refuse("tellAll without a key");
+            }
             Turn turn = Turn.current();
             if (key == null && turn != null && turn.message() != null) {
                 // In a persisted method, tells without a key are committed with the method's result.

@@ -10,6 +10,7 @@ import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.InternalCallers;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.ShardId;
 import java.lang.reflect.Array;
@@ -173,6 +174,23 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         Turn turn = Turn.current();
         List<Address> callers = turn == null || tell ? List.of() : turn.chain();
         check(method, turn != null, callers);
+        if (!method.rpc().persisted()) {
+            if (tell) {
+                RequestKey.refuse("the best-effort tell " + method.name() + " to " + address);
+            }
+        } else if (options.key() == null) {
+            return RequestKey.<@Nullable Object, Throwable>write(method.name() + " of " + address, () -> {
+                var keyed = new Options(RequestKey.next(), options.delay(), options.notBefore(), options.timeout());
+                return new Reference<>(service, model, api, address, keyed).deliver(shard, recorded, tell, callers);
+            });
+        }
+        return deliver(shard, recorded, tell, callers);
+    }
+
+    private @Nullable Object deliver(ShardId shard, Recorded recorded, boolean tell, List<Address> callers)
+            throws Throwable {
+        RpcMethod method = recorded.method();
+        Turn turn = Turn.current();
         // Warns of a tell inside a JTA transaction, unless a persisted method commits the tell with its result.
         if (tell && !(method.rpc().persisted() && options.key() == null && turn != null && turn.message() != null)) {
             service.contexts().noteDirectCall("tell");

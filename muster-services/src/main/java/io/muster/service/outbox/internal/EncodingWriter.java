@@ -4,6 +4,7 @@ import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.internal.StoredTell;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.job.JobMethod;
 import io.muster.service.job.JobType;
@@ -33,6 +34,13 @@ abstract class EncodingWriter implements OutboxWriter {
         return clients.workflows().get();
     }
 
+    /** A repeated request inserts another row, so only the key of the effect itself can make that safe. */
+    private static void refuseRequestKey(boolean hasOwnKey, String effect) {
+        if (!hasOwnKey) {
+            RequestKey.refuse("the outbox row of " + effect);
+        }
+    }
+
     private Starts starts() {
         return workflows().workflows().starts();
     }
@@ -41,6 +49,7 @@ abstract class EncodingWriter implements OutboxWriter {
     public <I extends @Nullable Object> void start(
             Class<? extends WorkflowCode<I, ?>> type, String key, I input, StartOptions options) {
         WorkflowType workflow = workflows().catalog().require(type);
+        refuseRequestKey(!Starts.replaces(options.ifClosed()), "a start that replaces an execution");
         write(new RowAction.Start(Names.check("workflow execution", key), starts().prepare(workflow, input, options)));
     }
 
@@ -52,6 +61,9 @@ abstract class EncodingWriter implements OutboxWriter {
     @Override
     public <A extends @Nullable Object> String enqueue(
             JobType<A> job, @Nullable String key, A argument, StartOptions options) {
+        refuseRequestKey(
+                key != null && !Starts.replaces(options.ifClosed()),
+                "a job without a key, or one that replaces another");
         String name = key == null ? starts().newKey() : Names.check("job", key);
         write(new RowAction.Start(name, starts().prepare(workflows().jobs().typeOf(job), key, argument, options)));
         return name;
@@ -59,6 +71,7 @@ abstract class EncodingWriter implements OutboxWriter {
 
     @Override
     public void signal(WorkflowExecution execution, String name, Object value) {
+        refuseRequestKey(false, "a signal");
         Bytes encoded = workflows().workflows().encodeSignal(name, value, null);
         write(new RowAction.Signal(execution.type(), execution.key(), name, encoded));
     }
@@ -66,12 +79,15 @@ abstract class EncodingWriter implements OutboxWriter {
     @Override
     public <T> void tell(EntityRef<T> entity, EntityRef.Tell<T> tell) {
         WorkflowThread.forbid("the outbox");
-        write(new RowAction.Tell(StoredTell.of(entity, tell)));
+        StoredTell stored = StoredTell.of(entity, tell);
+        refuseRequestKey(stored.key() != null, "a tell without a key");
+        write(new RowAction.Tell(stored));
     }
 
     @Override
     public <T> void publish(DurableTopic<T> topic, T message) {
         WorkflowThread.forbid("the outbox");
+        refuseRequestKey(false, "a message");
         write(new RowAction.Publish(clients.topics().get().prepare(topic, message)));
     }
 }

@@ -3,6 +3,7 @@ package io.muster.service.outbox.internal;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.Transactions;
 import io.muster.service.outbox.ConnectionOutbox;
@@ -220,6 +221,7 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
     }
 
     private boolean repair(String id, Predicate<RowId> change) {
+        RequestKey.refuse("a change to a dead letter of the outbox");
         Optional<RowId> changed = RowId.parse(id).filter(change);
         changed.ifPresent(row -> workers.submit(row.batch()));
         return changed.isPresent();

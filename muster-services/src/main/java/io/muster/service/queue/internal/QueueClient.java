@@ -8,6 +8,7 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
 import io.muster.service.queue.QueueLimits;
 import io.muster.service.queue.QueueStatus;
@@ -249,6 +250,7 @@ public final class QueueClient implements Queues {
     }
 
     private void call(String queue, QueueCommand command) {
+        RequestKey.refuse("a change to the settings of queue '" + queue + "'");
         ShardId home = home(Names.checkQueue(queue));
         QueueCommand.Reply reply = client.call(home, command, client.options());
         QueueLimits configured = config.limits().get(queue);

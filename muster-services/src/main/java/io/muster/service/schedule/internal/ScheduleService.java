@@ -6,6 +6,7 @@ import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.Wakeup;
@@ -247,16 +248,19 @@ public final class ScheduleService implements ClusterSchedules {
 
     @Override
     public void pause(String name) {
+        RequestKey.refuse("ClusterSchedules.pause");
         group.call(new TaskCommand.Pause(existing(name), true));
     }
 
     @Override
     public void resume(String name) {
+        RequestKey.refuse("ClusterSchedules.resume");
         group.call(new TaskCommand.Pause(existing(name), false));
     }
 
     @Override
     public void trigger(String name) {
+        RequestKey.refuse("ClusterSchedules.trigger");
         String stored = existing(name);
         if (!isCandidate(stored) && single.get(stored).holder().isEmpty()) {
             throw new ServiceException(
@@ -269,6 +273,7 @@ public final class ScheduleService implements ClusterSchedules {
 
     @Override
     public void delete(String name) {
+        RequestKey.refuse("ClusterSchedules.delete");
         String stored = existing(name);
         Campaign own = campaigns.get(stored);
         group.call(new TaskCommand.Unregister(stored));

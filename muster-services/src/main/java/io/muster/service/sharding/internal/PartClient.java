@@ -119,6 +119,11 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
                 shards.call(shard, new ShardCommand.Run(part.name(), 0, part.encode(command), context), options));
     }
 
+    /** Returns the reply that a shard keeps under an idempotency key. It is empty for null. */
+    public Optional<R> stored(ShardId shard, @Nullable String key) {
+        return shards.stored(shard, key).map(part::reply);
+    }
+
     /** Writes a command without a fencing token, and does not wait. Callbacks of the future must not block. */
     public CompletableFuture<R> submit(ShardId shard, C command, WriteOptions options) {
         return submit(shard, command, null, options);

@@ -56,6 +56,7 @@ final class Shards {
     private final ShardLayout layout;
 
     private final FullShards full;
+    private final ShardQuery<String, Bytes> storedReply;
     private final WriteOptions options;
     private final Map<ShardId, Replica> replicas = new HashMap<>();
     private final Set<ShardId> replayed = ConcurrentHashMap.newKeySet();
@@ -93,6 +94,13 @@ final class Shards {
         // The previous release asks for the level before it writes.
         queries.serve(LEVEL);
         this.full = new FullShards(this);
+        this.storedReply = ShardQuery.ofState(
+                "shard",
+                "reply",
+                String.class,
+                Bytes.class,
+                (state, key) -> ServiceGroup.localReply(node, state.id().name(), key));
+        queries.serve(storedReply);
     }
 
     private ShardCommand upgrade() {
@@ -196,13 +204,14 @@ final class Shards {
 
     /** Adds a shard, before this object is shared. */
     void add(ShardId id, ShardState state, ServiceState<ShardCommand, ShardReply> handler) {
-        replicas.put(
+        ServiceGroup<ShardCommand, ShardReply> group = new ServiceGroup<>(node, id.name(), handler, this::upgrade);
+        group.findStoredReplies(key -> queries.read(
                 id,
-                new Replica(
-                        state,
-                        new ShardSpace(this, state),
-                        new ServiceGroup<>(node, id.name(), handler, this::upgrade),
-                        new ConcurrentHashMap<>()));
+                Consistency.LINEARIZABLE,
+                storedReply,
+                key,
+                node.config().calls().readTimeout()));
+        replicas.put(id, new Replica(state, new ShardSpace(this, state), group, new ConcurrentHashMap<>()));
     }
 
     /** Returns the node. */
@@ -251,6 +260,10 @@ final class Shards {
 
     ShardReply call(ShardId id, ShardCommand command, WriteOptions options) {
         return replica(id).group().call(command, options);
+    }
+
+    Optional<ShardReply> stored(ShardId id, @Nullable String key) {
+        return replica(id).group().stored(key);
     }
 
     CompletableFuture<ShardReply> submit(ShardId id, ShardCommand command, WriteOptions options) {

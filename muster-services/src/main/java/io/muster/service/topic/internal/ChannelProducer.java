@@ -7,6 +7,7 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
@@ -122,6 +123,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
 
     private Bytes encode(T message) {
         WorkflowThread.forbid("a topic");
+        RequestKey.refuse("a message of a TopicProducer");
         return type.encode(message);
     }
 

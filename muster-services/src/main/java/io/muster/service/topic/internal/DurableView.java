@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.WriteScope;
 import io.muster.service.topic.DurableTopic;
@@ -50,7 +51,8 @@ record DurableView<T>(Supplier<TopicModule.Running> running, TopicTables tables,
                     values.stream().mapToLong(Bytes::size).sum());
             return -1;
         }
-        return running.get().space().publish(name, type.name(), values);
+        return RequestKey.write(
+                "a publication to '" + name + "'", () -> running.get().space().publish(name, type.name(), values));
     }
 
     @Override
@@ -97,8 +99,9 @@ record DurableView<T>(Supplier<TopicModule.Running> running, TopicTables tables,
 
     @Override
     public void retain(Retention retention) {
-        group().call(new TopicCommand.Retain(name, type.name(), Objects.requireNonNull(retention, "retention")))
-                .orThrow();
+        var retain = new TopicCommand.Retain(name, type.name(), Objects.requireNonNull(retention, "retention"));
+        RequestKey.run("the retention of '" + name + "'", () -> group().call(retain, RequestKey.next(group().options()))
+                .orThrow());
     }
 
     @Override

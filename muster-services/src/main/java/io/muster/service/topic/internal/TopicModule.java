@@ -8,6 +8,7 @@ import io.muster.OverloadedException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Evictable;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
@@ -248,6 +249,8 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
     }
 
     private void call(TopicCommand command) {
-        running().group.call(command).orThrow();
+        var group = running().group;
+        RequestKey.run("a change to a topic", () -> group.call(command, RequestKey.next(group.options()))
+                .orThrow());
     }
 }

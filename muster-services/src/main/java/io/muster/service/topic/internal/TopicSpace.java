@@ -1,5 +1,6 @@
 package io.muster.service.topic.internal;
 
+import io.muster.IdempotencyConflictException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.apply.KeySizes;
@@ -9,10 +10,12 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Evictable;
 import io.muster.service.internal.LogClock;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.SizeLimit;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.topic.Retention;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +32,7 @@ final class TopicSpace {
     private final SizeLimit limit;
     private final ServiceQuery<Need, Room> room;
     private final ServiceQuery<Need, Long> wait;
+    private final ServiceQuery<Need, Boolean> backlog;
 
     /** The bytes that a client may publish before it asks for the usage again. */
     private final AtomicLong credit = new AtomicLong();
@@ -54,7 +58,9 @@ final class TopicSpace {
         this.limit = new SizeLimit(group.node(), ServiceKeys.TOPICS_MAX_BYTES, tables::bytes);
         this.room = ServiceQuery.declare(group, "room", Need.class, Room.class, this::roomFor);
         this.wait = ServiceQuery.declare(group, "wait", Need.class, Long.class, this::millisUntilRoom);
+        this.backlog = ServiceQuery.declare(group, "backlog", Need.class, Boolean.class, this::exceedsRetention);
         FormerSpaceQueries.serve(group);
+        group.serveStoredReplies();
     }
 
     /** Returns a limit whose encoding is at least as long as that of any other. */
@@ -64,8 +70,11 @@ final class TopicSpace {
 
     /** Publishes messages, and returns the offset of the first. */
     long publish(String topic, String type, List<Bytes> values) {
-        TopicReply reply = append(topic, values, max -> new TopicCommand.Publish(topic, type, values, max));
-        if (reply.kind() == TopicReply.Kind.FULL && AcceptedWork.consumes(topic)) {
+        String key = RequestKey.next();
+        TopicReply reply = key != null
+                ? publishUnder(key, new TopicCommand.Publish(topic, type, values, ceiling()))
+                : append(topic, values, max -> new TopicCommand.Publish(topic, type, values, max));
+        if (key == null && reply.kind() == TopicReply.Kind.FULL && AcceptedWork.consumes(topic)) {
             // The topic gets room only when this consumer returns.
             reply = group.call(
                     new TopicCommand.Republish(new TopicCommand.Publish(topic, type, values, withReserve())));
@@ -75,6 +84,68 @@ final class TopicSpace {
             throw new OverloadedException(reply.text(), Driver.IDLE.plusMillis(millis), null);
         }
         return reply.orThrow();
+    }
+
+    /**
+     * Publishes under the key of a request. The group would keep a refusal under that key, so a query looks for room
+     * first. If the group still refuses, the request and its repetitions go on under the next key.
+     */
+    private TopicReply publishUnder(String first, TopicCommand.Publish publish) {
+        Need need = new Need(publish.topic(), size(publish.values()));
+        TopicReply refusal = foreseenRefusal(need);
+        if (refusal != null && group.stored(first).isEmpty()) {
+            return refusal;
+        }
+        TopicReply reply = group.call(publish, group.options().withIdempotencyKey(first));
+        while (reply.kind() == TopicReply.Kind.FULL) {
+            String key = RequestKey.next();
+            TopicReply earlier = group.stored(key).orElse(null);
+            if (earlier == null) {
+                return refusal != null ? refusal : publishAgain(key, publish, need);
+            }
+            reply = earlier;
+        }
+        return reply;
+    }
+
+    /** Publishes after a refusal, with the reserve that the caller may use. */
+    private TopicReply publishAgain(@Nullable String key, TopicCommand.Publish publish, Need need) {
+        var beyond = new TopicCommand.Publish(publish.topic(), publish.type(), publish.values(), withReserve());
+        TopicCommand command = AcceptedWork.consumes(need.topic())
+                ? new TopicCommand.Republish(beyond)
+                : limit.isDerived() && ask(need).reserved() ? beyond : publish;
+        try {
+            return group.call(command, group.options().withIdempotencyKey(key));
+        } catch (IdempotencyConflictException conflict) {
+            // The first key has compared the messages, so a concurrent repetition has only chosen another limit.
+            return group.stored(key).orElseThrow(() -> conflict);
+        }
+    }
+
+    private @Nullable TopicReply foreseenRefusal(Need need) {
+        if (AcceptedWork.consumes(need.topic())) {
+            return null;
+        }
+        try {
+            if (backlog.peek(need).orElse(false) && backlog.get(need)) {
+                return TopicReply.refused(
+                        TopicReply.Kind.FULL,
+                        "topic '" + need.topic() + "' (its retention is reached; its consumers must catch up)");
+            }
+        } catch (ServiceException olderLeader) {
+            return refusal(need);
+        }
+        return refusal(need);
+    }
+
+    /** Returns whether the messages that a topic must keep leave no room within its retention. */
+    private boolean exceedsRetention(Need need) {
+        TopicTables.Topic topic = tables.topics.find(need.topic());
+        return topic != null
+                && topic.retention().policy() != Retention.Policy.TRIM
+                && need.bytes() <= topic.retention().maxBytes()
+                && topic.bytes() - tables.unneeded(need.topic()) + need.bytes()
+                        > topic.retention().maxBytes();
     }
 
     /**

@@ -4,6 +4,7 @@ import io.muster.Conditions;
 import io.muster.Member;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.topic.MessageHandler;
 import io.muster.service.topic.ProducerOptions;
@@ -24,6 +25,7 @@ record TransientView<T>(TransientHub hub, String name, MessageType<T> type) impl
     @Override
     public void publish(T value) {
         WorkflowThread.forbid("a topic");
+        RequestKey.refuse("a publication to " + this);
         hub.publish(new TransientHub.Message(name, type.name(), type.encode(value)));
     }
 

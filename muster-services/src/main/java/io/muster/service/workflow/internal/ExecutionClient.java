@@ -7,6 +7,7 @@ import io.muster.service.internal.AppliedCallException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.PendingStarts;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.workflow.HistoryEntry;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NonNull;
@@ -136,7 +138,11 @@ class ExecutionClient implements WorkflowExecution {
         catalog.contexts().noteDirectCall("signal");
         WorkflowThread.forbid("Workflows");
         Bytes encoded = client.encodeSignal(name, value, idempotencyKey);
-        arrived(false).signal(name, encoded, idempotencyKey);
+        StoredExecution target = arrived(false);
+        var unused = RequestKey.write("the signal '" + name + "' to " + key, idempotencyKey, once -> {
+            target.signal(name, encoded, once);
+            return true;
+        });
     }
 
     @Override
@@ -152,6 +158,21 @@ class ExecutionClient implements WorkflowExecution {
     }
 
     Bytes ask(String name, Object value, @Nullable String idempotencyKey, Duration limit)
+            throws InterruptedException, TimeoutException {
+        if (idempotencyKey != null) {
+            return askOnce(name, value, idempotencyKey, limit);
+        }
+        try {
+            return RequestKey.<Bytes, Exception>write(
+                    "the request '" + name + "' to " + key, () -> askOnce(name, value, RequestKey.next(), limit));
+        } catch (InterruptedException | TimeoutException | RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException("a request throws no other checked exception", e);
+        }
+    }
+
+    private Bytes askOnce(String name, Object value, @Nullable String idempotencyKey, Duration limit)
             throws InterruptedException, TimeoutException {
         WorkflowEngine target = engine();
         String id = idempotencyKey != null ? idempotencyKey : catalog.monitor().newId();
@@ -221,17 +242,22 @@ class ExecutionClient implements WorkflowExecution {
 
     @Override
     public void retry() {
-        repairable().retry(-1, false);
+        retry(-1, false);
     }
 
     @Override
     public void retry(int slot) {
-        repairable().retry(checked(slot), false);
+        retry(checked(slot), false);
     }
 
     @Override
     public void retryAnew(int slot) {
-        repairable().retry(checked(slot), true);
+        retry(checked(slot), true);
+    }
+
+    private void retry(int slot, boolean anew) {
+        RequestKey.refuse("the retry of " + this);
+        repairable().retry(slot, anew);
     }
 
     @Override
@@ -267,28 +293,37 @@ class ExecutionClient implements WorkflowExecution {
 
     @Override
     public void restart() {
-        stored().restart();
+        change("restart", stored(), StoredExecution::restart);
     }
 
     @Override
     public void delete() {
-        stored().delete();
+        change("deletion", stored(), StoredExecution::delete);
     }
 
     @Override
     public void cancel() {
         // A repeated start that arrives later would replace a cancelled job.
-        arrived(true).cancel();
+        change("cancellation", arrived(true), StoredExecution::cancel);
     }
 
     @Override
     public void terminate(String reason) {
-        arrived(false).terminate(reason.isBlank() ? "terminated" : Names.shown(reason, Fault.TEXT_MAX));
+        String shown = reason.isBlank() ? "terminated" : Names.shown(reason, Fault.TEXT_MAX);
+        change("termination", arrived(false), execution -> execution.terminate(shown));
     }
 
     @Override
     public void resume() {
-        stored().resume();
+        change("resumption", stored(), StoredExecution::resume);
+    }
+
+    private void change(String action, StoredExecution execution, Consumer<StoredExecution> call) {
+        String name = "the " + action + " of " + this;
+        if (!execution.takesRequestKey()) {
+            RequestKey.refuse(name);
+        }
+        RequestKey.run(name, () -> call.accept(execution));
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Sends each call to the engine that has the execution. It asks the built-in engine first. */
 final class RoutedEngine implements WorkflowEngine {
@@ -66,8 +67,8 @@ final class RoutedEngine implements WorkflowEngine {
     }
 
     @Override
-    public Launched reschedule(String key, StoredStart start) {
-        return builtIn.reschedule(key, start);
+    public Launched reschedule(String key, StoredStart start, @Nullable String idempotencyKey) {
+        return builtIn.reschedule(key, start, idempotencyKey);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.StartOutcome;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Starts executions of a known type: now, in bulk, or from a stored form. This class is thread-safe. */
@@ -79,11 +81,50 @@ public final class Starts {
         return chosenKey == null ? start.withKeyWindow(StoredStart.GENERATED_KEY) : start;
     }
 
+    /** Returns whether a start may replace a closed execution, so that its key does not make a repetition safe. */
+    public static boolean replaces(StartOptions.IfClosed ifClosed) {
+        return ifClosed == StartOptions.IfClosed.REPLACE || ifClosed == StartOptions.IfClosed.REPLACE_UNLESS_COMPLETED;
+    }
+
     WorkflowEngine.Launched start(
-            WorkflowType type, String key, boolean generatedKey, @Nullable Object input, StartOptions options) {
+            WorkflowType type,
+            String key,
+            boolean generatedKey,
+            @Nullable Object input,
+            StartOptions options,
+            @Nullable String once) {
         WorkflowThread.forbid("Workflows");
         Names.check("workflow execution", key);
-        return start(type, key, type.encodeInput(input), launch(options, null).withGeneratedKey(generatedKey));
+        Bytes encoded = type.encodeInput(input);
+        WorkflowEngine.Launch launch = launch(options, null).withKeys(once, generatedKey);
+        return once(type, key, encoded, once, () -> start(type, key, encoded, launch));
+    }
+
+    /**
+     * Runs a start that has the key of a request. The command of a repetition differs in its trace and its position in
+     * a queue, so only another input is a conflict. An execution that is gone has no input to compare.
+     */
+    WorkflowEngine.Launched once(
+            WorkflowType type,
+            String key,
+            Bytes input,
+            @Nullable String once,
+            Supplier<WorkflowEngine.Launched> start) {
+        try {
+            return start.get();
+        } catch (IdempotencyConflictException conflict) {
+            StoredExecution execution = engine.execution(type.name(), key);
+            WorkflowEngine.Launched first = execution.launchedUnder(once).orElseThrow(() -> conflict);
+            // A start that has created nothing may wait for the end of an execution with another input.
+            if (first.created()
+                    && execution
+                            .started()
+                            .filter(run -> run.runId().equals(first.runId()) && !type.sameInput(run.input(), input))
+                            .isPresent()) {
+                throw conflict;
+            }
+            return first;
+        }
     }
 
     private WorkflowEngine.Launched start(WorkflowType type, String key, Bytes input, WorkflowEngine.Launch launch) {
@@ -184,6 +225,11 @@ public final class Starts {
         WorkflowThread.forbid("Jobs");
         catalog.contexts().noteDirectCall("enqueue");
         keys.forEach(key -> Names.check("job", key));
+        if (starts.stream()
+                .anyMatch(start -> start.keyWindow() == StoredStart.GENERATED_KEY
+                        || replaces(start.options().ifClosed()))) {
+            RequestKey.refuse("enqueueAll with jobs that have no key, or that replace others");
+        }
         return startInBulk(type, keys, starts);
     }
 
@@ -192,6 +238,9 @@ public final class Starts {
         if (inputs.size() > BULK_MAX) {
             throw new IllegalArgumentException(
                     inputs.size() + " workflows in one call: start at most " + BULK_MAX + " at a time");
+        }
+        if (replaces(options.ifClosed())) {
+            RequestKey.refuse("startAll with workflows that replace others");
         }
         catalog.contexts().noteDirectCall("start");
         List<String> keys = new ArrayList<>();

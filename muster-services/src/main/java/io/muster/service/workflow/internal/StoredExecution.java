@@ -19,6 +19,16 @@ public interface StoredExecution {
     /** Returns how the execution was started, or empty if the engine no longer has its input. */
     Optional<WorkflowEngine.Started> started();
 
+    /** Returns the outcome of the start that had an idempotency key, if the engine keeps it. */
+    default Optional<WorkflowEngine.Launched> launchedUnder(@Nullable String idempotencyKey) {
+        return Optional.empty();
+    }
+
+    /** Returns whether the calls that close, resume, restart and delete the execution take the key of a request. */
+    default boolean takesRequestKey() {
+        return false;
+    }
+
     /** Waits until the execution is closed or {@code limit} has passed, and returns it. */
     WorkflowEngine.Snapshot await(Duration limit) throws InterruptedException;
 

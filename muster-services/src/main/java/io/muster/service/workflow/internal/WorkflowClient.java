@@ -9,6 +9,7 @@ import io.muster.service.internal.AppliedCallException;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.internal.WriteScope;
@@ -26,6 +27,7 @@ import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
 import io.muster.service.workflow.internal.ExecutionClient.Handle;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -35,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -90,8 +93,25 @@ public final class WorkflowClient implements Workflows {
         }
         Starts starts = starts();
         catalog.contexts().noteDirectCall(type.job() ? "enqueue" : "start");
-        String name = key != null ? key : starts.newKey();
-        return new Handle<>(this, type, name, starts.start(type, name, key == null, input, options));
+        if (key != null && !Starts.replaces(options.ifClosed())) {
+            return new Handle<>(this, type, key, starts.start(type, key, false, input, options, null));
+        }
+        return RequestKey.write("the start of " + type.name() + (key == null ? "" : "/" + key), () -> {
+            String once = RequestKey.next();
+            // A repetition must reach the same shard.
+            String name = key != null ? key : once == null ? starts.newKey() : hashed(once);
+            return new Handle<O>(
+                    this, type, name, starts.start(type, name, key == null, input, options, scoped(once, type, name)));
+        });
+    }
+
+    private static String hashed(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    /** Limits a request's key to the starts of one execution, so that a result under it belongs to that execution. */
+    private static @Nullable String scoped(@Nullable String once, WorkflowType type, String key) {
+        return once == null ? null : hashed(once + "\0" + type.name() + "\0" + key);
     }
 
     /** Replaces the job that has a key, or enqueues it. The caller must ensure the type of the argument. */
@@ -106,7 +126,11 @@ public final class WorkflowClient implements Workflows {
         StoredStart start = starts().prepare(job, argument, replacing);
         // A start that an earlier write has requested must not arrive after this call.
         new ExecutionClient(this, job.name(), key).awaitArrival(true);
-        return new Handle<@Nullable Void>(this, job, key, engine().reschedule(key, start));
+        WorkflowEngine.Launched launched = RequestKey.write("the start of " + job.name() + "/" + key, () -> {
+            String once = scoped(RequestKey.next(), job, key);
+            return starts().once(job, key, start.input(), once, () -> engine().reschedule(key, start, once));
+        });
+        return new Handle<@Nullable Void>(this, job, key, launched);
     }
 
     private <O extends @Nullable Object> WorkflowHandle<O> handleOf(WorkflowType type, RequestedStart requested) {
@@ -167,12 +191,13 @@ public final class WorkflowClient implements Workflows {
         WorkflowEngine target = engine();
         Names.check("workflow execution", key);
         Bytes encoded = encodeSignal(signal, value, idempotencyKey);
-        var first = new WorkflowEngine.Message(signal, encoded, Objects.requireNonNullElse(idempotencyKey, ""));
-        return new Handle<>(
-                this,
-                workflow,
-                key,
-                target.start(workflow, key, workflow.encodeInput(input), starts().launch(options, first)));
+        Bytes first = workflow.encodeInput(input);
+        WorkflowEngine.Launched launched =
+                RequestKey.write("the signal '" + signal + "' to " + key, idempotencyKey, once -> {
+                    var message = new WorkflowEngine.Message(signal, encoded, Objects.requireNonNullElse(once, ""));
+                    return target.start(workflow, key, first, starts().launch(options, message));
+                });
+        return new Handle<>(this, workflow, key, launched);
     }
 
     /** Sends an encoded signal, once for each idempotency key. */
@@ -215,6 +240,9 @@ public final class WorkflowClient implements Workflows {
     /** Like the other {@code applyToPage}, but skips the executions that {@code only} rejects. */
     public WorkflowSearch.Progress applyToPage(
             WorkflowSearch.Action action, WorkflowSearch page, Predicate<WorkflowInfo> only, boolean dryRun) {
+        if (!dryRun) {
+            RequestKey.refuse("an action on the results of a search");
+        }
         return BulkActions.apply(engine(), action, page, only, dryRun);
     }
 

@@ -75,8 +75,8 @@ public interface WorkflowEngine {
             long order,
             @Nullable String idempotencyKey,
             boolean generatedKey) {
-        Launch withGeneratedKey(boolean generated) {
-            return new Launch(options, context, signal, order, idempotencyKey, generated);
+        Launch withKeys(@Nullable String once, boolean generated) {
+            return new Launch(options, context, signal, order, once, generated);
         }
     }
 
@@ -130,7 +130,7 @@ public interface WorkflowEngine {
     }
 
     /** Replaces the job that has a key as soon as none of its attempts runs, or starts it. */
-    default Launched reschedule(String key, StoredStart start) {
+    default Launched reschedule(String key, StoredStart start, @Nullable String idempotencyKey) {
         throw Refusals.unsupported("a job");
     }
 

@@ -84,6 +84,7 @@ final class CallerCheck {
                 byPackage.put(type.getPackageName(), new Scope(fields.apply(type), filter));
             }
         }
+        KeyedInterceptors interceptors = new KeyedInterceptors(container, code, effects, fields);
         callers.forEach((type, methods) -> {
             problems.places().add(type);
             new UnroutedUseCheck(deployment, code, certain, problems).check(type);
@@ -96,8 +97,9 @@ final class CallerCheck {
                     .filter(CallerCheck::isEntry)
                     .filter(method -> new CallerRoleCheck(type, method, "", problems).hasRole()
                             || LocatorCheck.isLocator(method)
+                            || interceptors.cover(type, method)
                             || scope.filter().isRelevant(type, method))
-                    .forEach(method -> check(type, method, scope.local()));
+                    .forEach(method -> check(type, method, scope.local(), interceptors.cover(type, method)));
             InjectedConstructor.of(type)
                     .filter(each -> each.getParameterCount() > 0)
                     .ifPresent(each -> checkConstructor(type, each, scope.local()));
@@ -127,7 +129,7 @@ final class CallerCheck {
                         || Stream.of(method.getParameters()).anyMatch(CallerRoleCheck::isEvent));
     }
 
-    private void check(Class<?> type, Method method, LocalFields local) {
+    private void check(Class<?> type, Method method, LocalFields local, boolean keyed) {
         DataFlow flow = local.flow(DataFlow.Role.OUTSIDE);
         String where = type.getSimpleName() + "." + CallChain.id(method, method.getParameterCount());
         try {
@@ -135,6 +137,7 @@ final class CallerCheck {
                     where, flow.analyzeCaller(method, type, effects), data.staticRecords(), certain, problems);
             checkCopies(flow, where, !type.isAnnotationPresent(RequestScoped.class), problems);
             new LocatorCheck(flow, method, where, certain, problems).run();
+            new KeyedBlockCheck(flow, where, keyed, certain, problems).run();
         } catch (IOException | RuntimeException | LinkageError e) {
             if (!flow.trace().calls.isEmpty()) {
                 problems.report(

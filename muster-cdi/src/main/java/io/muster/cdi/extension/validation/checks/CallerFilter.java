@@ -201,7 +201,10 @@ final class CallerFilter {
             boolean untyped = use.owner().equals("java/lang/Object")
                     && use.name().matches("equals|hashCode|toString")
                     && arguments.getFirst().has(HeapObject.Given.class);
-            if (untyped || CallerRoleCheck.mayRepeat(use) || LocalTimeCheck.mayReport(use, effects)) {
+            if (untyped
+                    || OptionBlocks.isBlock(use)
+                    || CallerRoleCheck.mayRepeat(use)
+                    || LocalTimeCheck.mayReport(use, effects)) {
                 markRelevant();
             }
         }

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation.checks;
 
+import io.muster.cdi.CallOptions;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.validation.flow.ApplicationClasses;
@@ -37,6 +38,8 @@ final class Callers {
                 .flatMap(Callers::supertypes)
                 .map(Class::getName)
                 .collect(Collectors.toCollection(HashSet::new));
+        // The block of a key may call only services.
+        wanted.add(CallOptions.class.getName());
         Map<Class<?>, Set<String>> open = new HashMap<>();
         for (Class<?> type : all) {
             if (!Modifier.isAbstract(type.getModifiers())
@@ -77,7 +80,7 @@ final class Callers {
                         && !CodeWalk.isForeign(field.getType().getName()));
     }
 
-    private static Set<String> references(Class<?> type, CodeWalk code) {
+    static Set<String> references(Class<?> type, CodeWalk code) {
         Set<String> names = new HashSet<>();
         for (Class<?> each : supertypes(type).toList()) {
             try {

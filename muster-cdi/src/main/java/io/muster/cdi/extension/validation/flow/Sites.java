@@ -53,6 +53,17 @@ public final class Sites {
                 .anyMatch(opcode -> opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN);
     }
 
+    /** Returns whether the method of a site cannot return without passing it, unless it catches an exception. */
+    @SuppressWarnings("ReferenceEquality") // equal instructions may occur twice
+    public boolean isUnconditional(Site site) {
+        List<Instruction> code = around(site);
+        BitSet avoiding = Loops.reachable(code, List.of(0), each -> each == code.get(site.index()));
+        return avoiding.stream()
+                        .map(at -> code.get(at).opcode())
+                        .noneMatch(opcode -> opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN)
+                && Loops.reachable(code, List.of(0), any -> false).get(site.index());
+    }
+
     /** Returns whether the method of a site can end only with an exception after that site. */
     public boolean leadsToThrow(Site site) {
         List<Instruction> code = around(site);

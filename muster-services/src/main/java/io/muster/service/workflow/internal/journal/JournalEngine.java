@@ -7,6 +7,7 @@ import io.muster.WriteOptions;
 import io.muster.release.OpenWork;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.StartReceiver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.sql.SqlSteps;
@@ -151,8 +152,9 @@ public final class JournalEngine implements WorkflowEngine {
                 .orElseGet(() -> Refusals.unknown(key.type(), key.key()));
     }
 
+    /** Writes a command, with the key of the request if the caller has claimed one. */
     void call(RunKey key, JournalCommand command) {
-        call(key, shard(key), command, client.options());
+        call(key, shard(key), command, RequestKey.next(client.options()));
     }
 
     @Override
@@ -166,8 +168,8 @@ public final class JournalEngine implements WorkflowEngine {
     }
 
     @Override
-    public Launched reschedule(String key, StoredStart start) {
-        return starter.reschedule(new RunKey(start.type(), key), start);
+    public Launched reschedule(String key, StoredStart start, @Nullable String idempotencyKey) {
+        return starter.reschedule(new RunKey(start.type(), key), start, idempotencyKey);
     }
 
     @Override

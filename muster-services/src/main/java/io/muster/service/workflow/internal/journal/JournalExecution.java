@@ -58,6 +58,18 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     }
 
     @Override
+    public Optional<WorkflowEngine.Launched> launchedUnder(@Nullable String idempotencyKey) {
+        return client.stored(shard(), idempotencyKey)
+                .filter(reply -> reply.status() == JournalReply.Status.OK)
+                .map(reply -> new WorkflowEngine.Launched(String.valueOf(reply.runId()), reply.created()));
+    }
+
+    @Override
+    public boolean takesRequestKey() {
+        return true;
+    }
+
+    @Override
     public WorkflowEngine.Snapshot await(Duration limit) throws InterruptedException {
         Host host = client.node().host();
         long deadline = Waits.deadline(host, limit);

@@ -168,10 +168,11 @@ final class JournalStarter {
         return new WorkflowEngine.Launched(runId.toString(), reply.created());
     }
 
-    WorkflowEngine.Launched reschedule(RunKey key, StoredStart start) {
+    WorkflowEngine.Launched reschedule(RunKey key, StoredStart start, @Nullable String once) {
         ShardId shard = engine.shard(key);
         checkRoom(start, key.key());
-        JournalReply reply = engine.call(key, shard, command(key, start, true), client.options());
+        JournalReply reply = engine.call(
+                key, shard, command(key, start, true), client.options().withIdempotencyKey(once));
         UUID runId = Objects.requireNonNull(reply.runId());
         engine.telemetry().linkStart(key, runId, start.context());
         return new WorkflowEngine.Launched(runId.toString(), reply.created());

@@ -1,8 +1,6 @@
-package io.muster.cdi.options;
+package io.muster.options;
 
 import io.muster.codes.NodeCodes;
-import io.muster.platform.DeferredTypes;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -23,46 +21,30 @@ public final class UnusedKeys {
 
     private UnusedKeys() {}
 
-    /** Counts a write outside any block with a key or a command id. */
-    public static void countKeylessWrite() {
-        KEYLESS_WRITES.increment();
-    }
-
-    /** Returns the number of such writes so far. */
-    public static long keylessWrites() {
-        return KEYLESS_WRITES.sum();
+    /** Counts a write in a scope, if that neither has a key nor is exempt from one. */
+    public static void countWrite(@Nullable OptionScope scope) {
+        if (scope == null || !scope.decidesKey()) {
+            KEYLESS_WRITES.increment();
+        }
     }
 
     /**
-     * Checks a block at the end of the work that it has returned, and warns once for each place in the code.
+     * Returns the check for the end of a block that begins now. It warns once for each place in the code.
      *
      * @param code the class of the block's lambda
-     * @param keylessBefore the result of {@link #keylessWrites} at the start of the block
-     * @return the result of the block, or a {@code Uni} that stands for it
      */
-    public static @Nullable Object checked(
-            OptionScope scope, Class<?> code, long keylessBefore, @Nullable Object result) {
+    public static Runnable watch(OptionScope scope, Class<?> code) {
         KeyClaim claim = scope.claim();
-        if (claim == null || scope.place() != OptionScope.Place.OWN || claim.isWritten()) {
-            return result;
+        if (claim == null) {
+            return () -> {};
         }
-        Runnable check = () -> check(claim, code, keylessBefore);
-        Class<?> uni = result == null ? null : DeferredTypes.asUni(result.getClass());
-        if (result != null && uni != null) {
-            // The key follows every other Uni, or that fails.
-            return claim.isReached() ? DeferredWork.eventually(uni, result, check) : result;
-        }
-        if (result instanceof CompletionStage<?> stage) {
-            stage.whenComplete((value, failure) -> check.run());
-        } else if (claim.isLost()) {
-            check.run();
-        }
-        return result;
+        long keylessBefore = KEYLESS_WRITES.sum();
+        return () -> check(claim, code, keylessBefore);
     }
 
     private static void check(KeyClaim claim, Class<?> code, long keylessBefore) {
-        if (!claim.isWritten()
-                && keylessWrites() != keylessBefore
+        if (!claim.isUsed()
+                && KEYLESS_WRITES.sum() != keylessBefore
                 && !REPORTED.get(code).getAndSet(true)) {
             System.getLogger("io.muster.cdi")
                     .log(

@@ -1,0 +1,92 @@
+package io.muster.options;
+
+import io.muster.CommandId;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** The idempotency key or command id of a block, which goes to the block's only write. Thread-safe. */
+public final class KeyClaim {
+    private final @Nullable String key;
+    private final @Nullable CommandId id;
+    private final boolean keyAlone;
+
+    // Guarded by this.
+    private @Nullable String takenBy;
+    private boolean held;
+
+    private volatile @Nullable Future<?> end;
+
+    KeyClaim(@Nullable String key, @Nullable CommandId id, boolean keyAlone) {
+        this.key = key;
+        this.id = id;
+        this.keyAlone = keyAlone;
+    }
+
+    /** Returns the key, or null. */
+    public @Nullable String key() {
+        return key;
+    }
+
+    /** Returns the command id, or null. */
+    public @Nullable CommandId id() {
+        return id;
+    }
+
+    /**
+     * Reserves the key for a write. Only the first write gets it, and again after {@link #giveBack}.
+     *
+     * @throws IllegalStateException if the write is refused
+     */
+    public synchronized void take(String write) {
+        if (held || (takenBy != null && !takenBy.equals(write))) {
+            throw new IllegalStateException(this + " covers one write and was used for " + takenBy + ", so " + write
+                    + " was not sent. Combine both in one write or in a workflow, give each its own key, or call one"
+                    + " inside CallOptions.withoutKey()");
+        }
+        takenBy = write;
+        held = true;
+    }
+
+    /** Lets the block repeat a write that had no result. */
+    public synchronized void giveBack() {
+        held = false;
+    }
+
+    boolean keyAlone() {
+        return keyAlone;
+    }
+
+    synchronized boolean isUsed() {
+        return takenBy != null;
+    }
+
+    /** Ends this claim with work that the caller gets without a copy. */
+    void endWith(Future<?> returned) {
+        end = returned;
+    }
+
+    /** Returns whether that work has ended. A timeout or a cancellation does not count: its earlier steps go on. */
+    boolean hasEnded() {
+        Future<?> returned = end;
+        return returned != null
+                && switch (returned.state()) {
+                    case SUCCESS -> true;
+                    case FAILED -> !(returned.exceptionNow() instanceof TimeoutException);
+                    case RUNNING, CANCELLED -> false;
+                };
+    }
+
+    /** Returns a claim for another run of the deferred work, which then repeats its write under the same key. */
+    synchronized KeyClaim copy() {
+        KeyClaim copy = new KeyClaim(key, id, keyAlone);
+        copy.takenBy = takenBy;
+        copy.held = held;
+        return copy;
+    }
+
+    @Override
+    public String toString() {
+        return key == null ? "the command id " + id : "the key '" + key + "'";
+    }
+}

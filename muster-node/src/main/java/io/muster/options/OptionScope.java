@@ -1,0 +1,97 @@
+package io.muster.options;
+
+import io.muster.CommandId;
+import io.muster.Consistency;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One execution of a block of {@code CallOptions}.
+ *
+ * @param claim the key or command id of this block or an enclosing one, or null
+ */
+public record OptionScope(Options options, @Nullable KeyClaim claim) {
+    /** The scope of writes that no key covers. */
+    public static final OptionScope WITHOUT_KEY =
+            new OptionScope(new Options(null, null, null, null, null, false, Coverage.NONE), null);
+
+    private static final ThreadLocal<@Nullable OptionScope> CURRENT = new ThreadLocal<>();
+
+    /** Which writes the key of a block covers. */
+    public enum Coverage {
+        /** The write of the block. A block without a key or an id leaves it to the enclosing block. */
+        BLOCK,
+        /** The first call of a bean, but not the calls that its interceptors make. */
+        FIRST_CALL,
+        /** No write, even if an enclosing block has a key. */
+        NONE
+    }
+
+    /**
+     * The values of a {@code CallOptions}.
+     *
+     * @param keyAlone whether a used key returns its result even for other arguments
+     */
+    public record Options(
+            @Nullable String key,
+            @Nullable CommandId id,
+            @Nullable Duration timeout,
+            @Nullable Consistency level,
+            @Nullable Duration maxStaleness,
+            boolean keyAlone,
+            Coverage coverage) {}
+
+    /** Returns the scope of a block that begins on this thread. */
+    public static OptionScope of(Options options) {
+        if (options.key != null || options.id != null) {
+            return new OptionScope(options, new KeyClaim(options.key, options.id, options.keyAlone));
+        }
+        return new OptionScope(options, options.coverage == Coverage.NONE ? null : claimOf(current()));
+    }
+
+    /** Returns the scope of the calling thread, or null. */
+    public static @Nullable OptionScope current() {
+        OptionScope scope = CURRENT.get();
+        // The dependents of deferred work run on the thread that completes it, but are not a part of the block.
+        return scope != null && scope.claim != null && scope.claim.hasEnded() ? null : scope;
+    }
+
+    /** Returns the claim of a scope, or null if there is none. */
+    public static @Nullable KeyClaim claimOf(@Nullable OptionScope scope) {
+        return scope == null ? null : scope.claim;
+    }
+
+    /** Sets the scope of the calling thread. Returns the previous one, which the caller must set again afterwards. */
+    public static @Nullable OptionScope swap(@Nullable OptionScope scope) {
+        OptionScope outer = CURRENT.get();
+        if (scope == null) {
+            CURRENT.remove();
+        } else {
+            CURRENT.set(scope);
+        }
+        return outer;
+    }
+
+    /** Returns an executor that runs each task in a scope, or in none for null. */
+    static Executor entering(@Nullable OptionScope scope, Executor executor) {
+        return task -> executor.execute(() -> {
+            OptionScope outer = swap(scope);
+            try {
+                task.run();
+            } finally {
+                swap(outer);
+            }
+        });
+    }
+
+    /** Returns whether the key alone decides for a write in this scope. */
+    public boolean keyAlone() {
+        return options.keyAlone || (claim != null && claim.keyAlone());
+    }
+
+    /** Returns whether this scope decides about the key of a write, and must therefore follow stages. */
+    boolean decidesKey() {
+        return claim != null || options.coverage == Coverage.NONE;
+    }
+}

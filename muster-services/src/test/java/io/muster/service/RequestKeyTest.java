@@ -1,0 +1,185 @@
+package io.muster.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.IdempotencyConflictException;
+import io.muster.MusterException;
+import io.muster.OverloadedException;
+import io.muster.apply.KeySizes;
+import io.muster.service.collection.ReplicatedQueue;
+import io.muster.service.internal.RequestKey;
+import io.muster.service.topic.DurableTopic;
+import io.muster.service.topic.Retention;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowHandle;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A call of a service takes effect once under the key of its request. */
+@Tag("slow")
+class RequestKeyTest extends KeyedFixture {
+    private static final Duration DAY = Duration.ofDays(1);
+
+    @Test
+    void aJobWithoutAKeyRunsOnceAndOtherArgumentsConflict() throws Exception {
+        start(Map.of("muster.queue.mail.concurrency", "5"));
+        // The position in a queue differs in each attempt.
+        for (StartOptions options : List.of(StartOptions.DEFAULT, StartOptions.DEFAULT.withQueue("mail"))) {
+            String key = "job" + options.queue();
+            List<String> runs = new ArrayList<>();
+            for (String node : List.of("n1", "n2", "n3")) {
+                WorkflowHandle<Void> job = keyed(key, () -> job(node).enqueue(null, key, options));
+                assertTrue(job.created());
+                runs.add(job.key() + job.runId());
+                run(2);
+            }
+            assertEquals(1, runs.stream().distinct().count());
+            String conflict = assertThrows(
+                            IdempotencyConflictException.class,
+                            () -> keyed(key, () -> job("n2").enqueue(null, "other", options)))
+                    .getMessage();
+            assertTrue(conflict.contains("'" + key + "'"), conflict);
+        }
+        assertEquals(List.of("job", "jobmail"), effects);
+    }
+
+    @Test
+    void aJobThatReplacesAnotherRunsOnce() throws Exception {
+        start(Map.of("muster.queue.mail.concurrency", "5"));
+        StartOptions queued = StartOptions.DEFAULT.withQueue("mail");
+        for (String node : List.of("n1", "n2")) {
+            keyed("a", () -> job(node).enqueue("x", "replaces", queued.withIfClosed(StartOptions.IfClosed.REPLACE)));
+            run(2);
+            keyed("b", () -> job(node).reschedule("y", "moves", queued));
+            run(2);
+        }
+        assertEquals(List.of("replaces", "moves"), effects);
+    }
+
+    @Test
+    void aFullTopicLeavesTheKeyUnusedAndAnswersARepetition() throws Exception {
+        start(Map.of());
+        DurableTopic<String> topic = topic("n2", "full");
+        topic.retain(new Retention(DAY, 4096, Retention.Policy.REFUSE));
+        String message = "m".repeat(1500);
+        assertEquals(0, keyed("first", () -> topic.publish(message)));
+        topic.publish(message);
+        for (int i = 0; i < 3; i++) {
+            assertThrows(OverloadedException.class, () -> keyed("late", () -> topic.publish(message)));
+        }
+        KeySizes keys = (KeySizes) cluster.on("n2").node().telemetry();
+        assertTrue(keys.holdsKey("muster-topics", keyed("first", RequestKey::first)));
+        assertFalse(keys.holdsKey("muster-topics", keyed("late", RequestKey::first)));
+        assertEquals(0, keyed("first", () -> topic.publish(message)));
+
+        topic.consume("reader", each -> {});
+        run(10);
+        for (String node : List.of("n1", "n3")) {
+            assertEquals(2, keyed("late", () -> topic(node, "full").publish(message)));
+        }
+        assertThrows(IdempotencyConflictException.class, () -> keyed("late", () -> topic.publish("other")));
+    }
+
+    @Test
+    void aPublicationThatTheGroupHasRefusedSucceedsOnceWhenThereIsRoom() throws Exception {
+        start(Map.of("muster.topics.max-bytes", "1MiB"));
+        String message = "m".repeat(200_000);
+        for (int i = 0; i < 5; i++) {
+            topic("n1", "hoard").publish(message);
+        }
+        for (int i = 0; i < 3; i++) {
+            assertThrows(
+                    OverloadedException.class,
+                    () -> keyed("k", () -> topic("n1", "t").publish(message)));
+        }
+        cluster.on("n1").topics().delete("hoard");
+        for (String node : List.of("n1", "n2", "n3")) {
+            assertEquals(0, keyed("k", () -> topic(node, "t").publish(message)));
+        }
+        assertEquals(1, topic("n1", "t").read(0, 10).size());
+    }
+
+    @Test
+    void fullCollectionsAnswerARepetitionAndLeaveANewKeyUnused() throws Exception {
+        start(Map.of("muster.collections.max-bytes", "1MiB"));
+        ReplicatedQueue<String> queue = cluster.on("n2").collections().queue("q", String.class);
+        String element = "e".repeat(200_000);
+        for (int i = 0; i < 4; i++) {
+            queue.add(element);
+        }
+        Callable<Boolean> add = () -> {
+            queue.add(element);
+            return true;
+        };
+        keyed("first", add);
+        run(1);
+        keyed("first", add);
+        assertThrows(OverloadedException.class, () -> keyed("late", add));
+        queue.clear();
+        run(1);
+        keyed("late", add);
+        assertEquals(1, queue.size());
+    }
+
+    @Test
+    void theKeyAloneDecidesIfTheCallerSaysSo() throws Exception {
+        start(Map.of());
+        var counter = cluster.on("n3").collections().counter("c");
+        assertEquals(5, keyed("k", () -> counter.add(5)));
+        assertThrows(IdempotencyConflictException.class, () -> keyed("k", () -> counter.add(7)));
+        assertEquals(5, keyed("k", true, () -> counter.add(7)));
+        assertEquals(5, counter.get());
+    }
+
+    @Test
+    void requestsThatAreRepeatedThroughFaultsTakeEffectOnce() throws Exception {
+        start(Map.of());
+        SplittableRandom random = new SplittableRandom(136);
+        int rounds = 6;
+        for (int round = 0; round < rounds; round++) {
+            String key = "request" + round;
+            for (int attempt = 0; attempt < 2; attempt++) {
+                String node = "n" + random.nextInt(1, 4);
+                for (Callable<?> write : writes(node, key)) {
+                    var unused = cluster.fork(node, () -> keyed(key, write));
+                }
+                cluster.sim().runFor(Duration.ofMillis(random.nextLong(8)));
+                cluster.strike(random);
+            }
+            run(10);
+            for (Callable<?> write : writes(cluster.other(), key)) {
+                try {
+                    keyed(key, write);
+                } catch (MusterException e) {
+                    throw new AssertionError(key + " has failed in a healthy cluster", e);
+                }
+            }
+        }
+        run(30);
+        assertEquals(rounds, cluster.on("n1").collections().counter("c").get());
+        assertEquals(rounds, topic("n1", "t").read(0, 100).size());
+        assertEquals(rounds, account("n1").client().balance());
+        assertEquals(
+                rounds,
+                cluster.on("n1").workflows().counts().stream()
+                        .mapToLong(each -> each.count())
+                        .sum());
+    }
+
+    private List<Callable<?>> writes(String node, String key) {
+        return List.of(
+                () -> cluster.on(node).collections().counter("c").increment(),
+                () -> topic(node, "t").publish(key),
+                () -> account(node).tell(Account::deposit),
+                () -> job(node).enqueue(key));
+    }
+}
