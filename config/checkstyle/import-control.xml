@@ -330,6 +330,7 @@
     <allow class="io.muster.apply.WorkSource"/>
     <allow class="io.muster.apply.JsonRollbacks"/>
     <allow pkg="io.muster.options"/>
+    <allow class="io.muster.apply.IdempotencyKeys"/>
     <allow class="io.muster.apply.KeySizes"/>
     <allow class="io.muster.apply.ReleasedKeys"/>
     <allow class="io.muster.apply.NodeClock"/>

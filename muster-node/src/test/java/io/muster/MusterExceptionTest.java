@@ -53,6 +53,7 @@ class MusterExceptionTest {
                 new ReentrantCallException("a write"),
                 new ServiceException("MUSTER-0801", ServiceException.Reason.MISUSE, "the service locks is not enabled"),
                 new IdempotencyConflictException("pay-9", ID),
+                new AlreadyAppliedException(ID),
                 new CommandRejectedException(CommandRejectedException.Reason.TOO_LARGE, "9 MiB, at most 8", ID),
                 new ApplicationFailedException("shop.OutOfStock", "A1"),
                 new StorageException(StorageException.Reason.DISK_FULL, Outcome.UNKNOWN, "/data", ID),

@@ -39,7 +39,9 @@ public final class Applied {
         /**
          * The command was not applied, because the active release does not know a part of it, which the result names.
          */
-        UNSUPPORTED(10);
+        UNSUPPORTED(10),
+        /** The command was not applied, because an earlier one has used its key. That result is no longer kept. */
+        ALREADY_APPLIED(11);
 
         private final int code;
 

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *        3: the payload ends with a new secret of 32 bytes
  *        4: log time goes back to the leader time
  *        5: no event may be dropped, and JSON may be deep, see {@link #markKeepingEvents}
+ *        6: old results shrink, see {@link #markShrinking}
+ *        7: pinned, see {@link #markPinned}
  * 10  8  session, from 1                        10  8  session, from 1
  * 18  8  sequence, from 1                       18  8  idle timeout, ms, from 1
  * 26  8  ack: results below it have arrived     26  8  an index that the client knew to be committed
@@ -46,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A SESSION entry with operation 2 holds a {@link ReleaseEntry} from byte 10 on, and one with operation 3 a
- * {@link VoidEntry}. One with operation 4 holds the index up to which the results of sessions are erased.
+ * {@link VoidEntry}. One with operation 4 holds the index up to which the results of sessions are erased, and one
+ * with operation 5 a {@link Shrinking}.
  *
  * <p>The caller's node creates the envelope without a time; the leader stamps it just before it proposes. The
  * window and timeout are stored in the entry instead of the node's configuration, so all replicas evict the same
@@ -75,6 +78,7 @@ public final class Envelope {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final byte[] NO_KEY = {};
     private static final long ACCEPTED = 1;
+    private static final long OWN_KEY = 2;
     private static final byte CURRENT = 1;
     private static final byte WITH_KEY = 1;
     private static final byte BULK = 2;
@@ -82,10 +86,13 @@ public final class Envelope {
     private static final byte SECRET = 8;
     private static final byte SETS_TIME = 16;
     private static final byte KEEPS_EVENTS = 32;
+    private static final byte SHRINKS = 64;
+    private static final byte PINNED = (byte) 128;
     private static final byte OPEN = 1;
     private static final byte RELEASE = 2;
     private static final byte VOID = 3;
     private static final byte ERASE = 4;
+    private static final byte SHRINK = 5;
 
     private Envelope() {}
 
@@ -147,6 +154,14 @@ public final class Envelope {
      * @param chosenAt an index that the client knew to be committed when it chose the session id
      */
     record Open(long millis, long session, long timeoutMillis, long chosenAt) {}
+
+    /**
+     * A request to shrink old results to receipts, in a group that may have no writes.
+     *
+     * @param weight the weight of the keys to visit
+     * @param windowMillis the window from which their ages derive
+     */
+    record Shrinking(long weight, long windowMillis) {}
 
     /**
      * Creates the payload of a COMMAND log entry: a header followed by a copy of the command. The leader fills in the
@@ -237,7 +252,7 @@ public final class Envelope {
     public static byte[] rebound(byte[] envelope, CommandId id, long ackBelow) {
         byte[] copy = envelope.clone();
         ByteBuffer.wrap(copy)
-                .putLong(TIME, 0)
+                .putLong(TIME, needsResult(envelope) ? (long) LONG.get(envelope, TIME) : 0)
                 .putLong(SESSION, id.session())
                 .putLong(SEQUENCE, id.sequence())
                 .putLong(ACK, Math.max(0, Math.min(ackBelow, id.sequence())));
@@ -257,11 +272,14 @@ public final class Envelope {
             }
             case SESSION -> {
                 Payload payload = Payload.wrap(envelope);
-                var unused = isRelease(payload)
-                        ? decodeRelease(payload)
-                        : isVoid(payload)
-                                ? decodeVoid(payload)
-                                : isErasure(payload) ? erasedUpTo(payload) : decodeSession(payload);
+                var unused =
+                        switch (payload.size() > FLAGS ? payload.byteAt(FLAGS) : OPEN) {
+                            case RELEASE -> decodeRelease(payload);
+                            case VOID -> decodeVoid(payload);
+                            case ERASE -> erasedUpTo(payload);
+                            case SHRINK -> decodeShrinking(payload);
+                            default -> decodeSession(payload);
+                        };
             }
             case NOOP, CONFIG -> throw new MalformedEnvelopeException(kind + " entries have no envelope");
         }
@@ -298,6 +316,51 @@ public final class Envelope {
     /** Returns whether an envelope without a time has the mark of {@link #markAccepted}. */
     public static boolean isAccepted(Payload envelope) {
         return millis(envelope) == ACCEPTED;
+    }
+
+    /** Marks a COMMAND envelope as a write under one of Muster's own keys, in the place of {@link #markAccepted}. */
+    public static void markOwnKey(byte[] envelope) {
+        LONG.set(envelope, TIME, OWN_KEY);
+    }
+
+    /** Returns whether an envelope without a time has the mark of {@link #markAccepted} or {@link #markOwnKey}. */
+    public static boolean needsResult(byte[] envelope) {
+        long mark = (long) LONG.get(envelope, TIME);
+        return mark == ACCEPTED || mark == OWN_KEY;
+    }
+
+    /** Flags a COMMAND envelope so that the result under its key never shrinks to a receipt. */
+    public static void markPinned(byte[] envelope) {
+        envelope[FLAGS] |= PINNED;
+    }
+
+    static boolean isPinned(Payload envelope) {
+        return (envelope.byteAt(FLAGS) & PINNED) != 0;
+    }
+
+    /** Flags a COMMAND envelope so that, with its new key, old results of twice that weight shrink to receipts. */
+    public static void markShrinking(byte[] envelope) {
+        envelope[FLAGS] |= SHRINKS;
+    }
+
+    static boolean shrinks(Payload envelope) {
+        return (envelope.byteAt(FLAGS) & SHRINKS) != 0;
+    }
+
+    /** Creates the payload of a SESSION log entry that holds a {@link Shrinking}. It has no timestamp yet. */
+    public static byte[] shrinking(long weight, long windowMillis) {
+        return operation(SHRINK, Packer.pack(out -> {
+            out.integer(weight);
+            out.integer(windowMillis);
+        }));
+    }
+
+    static boolean isShrinking(Payload envelope) {
+        return envelope.size() > FLAGS && envelope.byteAt(FLAGS) == SHRINK;
+    }
+
+    static Shrinking decodeShrinking(Payload envelope) {
+        return decodeOperation(envelope, in -> new Shrinking(in.integer(), in.integer()));
     }
 
     /** Flags the payload of a COMMAND log entry as holding several commands, encoded by {@link BulkFormat#pack}. */
@@ -354,9 +417,8 @@ public final class Envelope {
         CommandId id = id(in);
         byte flags = in.get(FLAGS);
         long ack = in.getLong(ACK);
-        if ((flags & ~(WITH_KEY | BULK | GROWS | SECRET | SETS_TIME | KEEPS_EVENTS)) != 0
-                || ack < 0
-                || ack > id.sequence()) {
+        boolean lacksKey = (flags & (SHRINKS | PINNED)) != 0 && (flags & WITH_KEY) == 0;
+        if (lacksKey || ack < 0 || ack > id.sequence()) {
             throw new MalformedEnvelopeException("flags " + flags + ", ack " + ack + " of " + id);
         }
         byte[] secret = (flags & SECRET) == 0 ? null : new byte[SECRET_BYTES];

@@ -4,6 +4,7 @@ import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -15,18 +16,28 @@ import org.jspecify.annotations.Nullable;
  * The table of idempotency keys, with the command hash and result of each. Unlike a session, a key is recognized from
  * any client on any node, for a window of log time.
  *
- * <p>The window starts at the first application. An expired key is treated as unused. Only the applier changes the
- * table. Any thread may call the public methods.
+ * <p>The window starts at the first application. An expired key is treated as unused. When the leader asks for it, the
+ * oldest results shrink to {@link KeyReceipts}. Only the applier changes the table. Any thread may call the public
+ * methods.
  */
 public final class IdempotencyKeys {
+    /** The log time for which a result never shrinks. It is part of the data format. */
+    public static final Duration RESULT_AGE_MIN = Duration.ofMinutes(10);
+
+    /** The part of a table's results that counts as old if its oldest result is, whatever the estimate says. */
+    private static final int OLD_PART_MIN = 8;
+
     /** The part of a key's weight that does not depend on its text and result. */
     private static final int OVERHEAD = 160;
 
     private static final byte[] NO_RESULT = new byte[0];
 
     private final long weightMax;
-    private volatile KeyPages rows = new KeyPages();
-    private volatile Usage usage = new Usage(0, 0, 0, Long.MAX_VALUE, 0, true);
+    private volatile KeyRows rows = new KeyRows(0);
+    private KeyReceipts receipts = new KeyReceipts();
+    private KeyReceipts.Size ofReceipts = receipts.sizeAt(Long.MIN_VALUE);
+    private volatile boolean supportsReceipts;
+    private volatile Usage usage = new Usage(0, 0, 0, Long.MAX_VALUE, 0, true, 0, Long.MAX_VALUE);
     private long weight;
     private long evicted;
     private long checksum;
@@ -37,14 +48,54 @@ public final class IdempotencyKeys {
     /**
      * The size of a table.
      *
-     * @param keys the number of keys
-     * @param bytes the heap that they take, at most
+     * @param keys the number of keys that have their results
+     * @param bytes the heap that they and the receipts take, at most
      * @param weight what counts against {@link ApplyLimits#keyBytes()}; its formula is part of the data format
      * @param firstExpiry the log time at which the oldest key expires
      * @param evicted how many keys were dropped within their window since the table was created or loaded
      * @param exact false if {@code bytes} counts the newest pages as if they were not compressed
+     * @param receipts the number of keys whose results have shrunk
+     * @param nextExpiry the expiry of the oldest result that shrinking has not visited, or {@link Long#MAX_VALUE}
      */
-    public record Usage(int keys, long bytes, long weight, long firstExpiry, long evicted, boolean exact) {}
+    public record Usage(
+            int keys,
+            long bytes,
+            long weight,
+            long firstExpiry,
+            long evicted,
+            boolean exact,
+            long receipts,
+            long nextExpiry) {
+        /** Returns the age in milliseconds of the oldest result that shrinking has not visited, or 0. */
+        public long oldestResultAge(long now, long window) {
+            return nextExpiry == Long.MAX_VALUE ? 0 : Math.clamp(later(now, window) - nextExpiry, 0, window);
+        }
+
+        /** Returns whether the oldest result that shrinking has not visited is old enough for it. */
+        public boolean hasOldResult(long now, long window) {
+            return nextExpiry != Long.MAX_VALUE && isOld(nextExpiry, now, window);
+        }
+    }
+
+    /**
+     * The estimated heap bytes of the keys that have not expired.
+     *
+     * @param own those that never shrink
+     * @param recent those whose results are too young to shrink
+     * @param old those that can shrink now
+     * @param receipts those that have shrunk
+     */
+    public record Parts(long own, long recent, long old, long receipts) {
+        static final Parts NONE = new Parts(0, 0, 0, 0);
+
+        Parts plus(Parts other) {
+            return new Parts(own + other.own, recent + other.recent, old + other.old, receipts + other.receipts);
+        }
+
+        long total() {
+            return own + recent + old + receipts;
+        }
+    }
 
     IdempotencyKeys(ApplyLimits limits) {
         this(limits.keyBytes());
@@ -81,34 +132,82 @@ public final class IdempotencyKeys {
             return known.bytes;
         }
         synchronized (this) {
-            long bytes = rows.bytes();
+            long bytes = rows.bytesAt(now) + receipts.sizeAt(now).bytes();
             publish();
-            return usage.firstExpiry > now ? bytes : bytes - rows.expiredBytes(now);
+            return bytes;
         }
     }
 
-    /** Returns the expiry times of the keys up to a log index. The applier does not wait for the scan. */
+    /** Divides {@link #bytesAt} by what can shrink, given the window of the keys. */
+    synchronized Parts partsAt(long now, long window) {
+        long shrinkable = rows.shrinkableBytesAt(now);
+        long recent = rows.shrinkableBytesAt(later(now, Math.max(0, window - RESULT_AGE_MIN.toMillis())));
+        // The estimate counts whole pages, and takes the keys of a longer window for recent ones.
+        long old = Math.max(shrinkable - recent, usage.hasOldResult(now, window) ? shrinkable / OLD_PART_MIN : 0);
+        return new Parts(
+                rows.bytesAt(now) - shrinkable,
+                shrinkable - old,
+                old,
+                receipts.sizeAt(now).bytes());
+    }
+
+    /**
+     * Returns whether a result is old enough to shrink. A row stores only its expiry, so its age derives from the
+     * present window. A negative age means that the window has been shortened since, and must not block later rows.
+     */
+    private static boolean isOld(long expiresAt, long now, long window) {
+        return Math.abs(later(now, window) - expiresAt) >= RESULT_AGE_MIN.toMillis();
+    }
+
+    /** Adds a duration, which may be negative, to a time without overflow. */
+    static long later(long time, long millis) {
+        return millis > 0 && time > Long.MAX_VALUE - millis ? Long.MAX_VALUE : time + millis;
+    }
+
+    /** Returns the expiry times of the results up to a log index. The applier does not wait for the scan. */
     public LongSummaryStatistics expiriesUpTo(long index) {
-        Iterable<byte[]> pages;
+        List<Iterable<byte[]>> pages;
         synchronized (this) {
             pages = rows.pages();
         }
         LongSummaryStatistics expiries = new LongSummaryStatistics();
-        for (byte[] page : pages) {
-            KeyPages.rowsOf(page).stream()
-                    .filter(row -> row.index() <= index)
-                    .forEach(row -> expiries.accept(row.expiresAt()));
-        }
+        KeyRows.forEach(pages, row -> {
+            if (row.index() <= index) {
+                expiries.accept(row.expiresAt());
+            }
+        });
         return expiries;
     }
 
-    /** Returns whether a key is stored. */
+    /** Returns the expiry times of the blocks that hold receipts of writes up to a log index. */
+    public synchronized LongSummaryStatistics receiptExpiriesUpTo(long index) {
+        return receipts.headers().stream()
+                .filter(block -> block.first() <= index)
+                .mapToLong(ReceiptBlock.Header::expiresAt)
+                .summaryStatistics();
+    }
+
+    /** Returns whether a key is stored, with its result or as a receipt. */
     public synchronized boolean contains(String key) {
-        return rows.find(key) != null;
+        return rows.find(key) != null || hasReceipt(key, Long.MIN_VALUE);
+    }
+
+    /** Muster's own keys have no receipts, so a collision of hashes must not refuse one. */
+    private boolean hasReceipt(String key, long now) {
+        return ofReceipts.count() > 0 && !KeyPages.isOwn(key) && receipts.contains(key, now);
+    }
+
+    /** Returns whether an entry has pinned a key or asked for shrinking, which shows that all members support both. */
+    public boolean supportsReceipts() {
+        return supportsReceipts;
     }
 
     private static long weight(KeyPages.Row row) {
-        return OVERHEAD + 2L * row.key().length() + row.stored().bytes();
+        return weight(row.key(), row.stored());
+    }
+
+    static long weight(String key, Stored stored) {
+        return OVERHEAD + 2L * key.length() + stored.bytes();
     }
 
     /**
@@ -116,22 +215,26 @@ public final class IdempotencyKeys {
      * different command.
      */
     byte[] hash(byte[] command) {
+        sha256 = sha256 == null ? newDigest() : sha256;
+        return Arrays.copyOf(sha256.digest(command), 16);
+    }
+
+    static MessageDigest newDigest() {
         try {
-            sha256 = sha256 == null ? MessageDigest.getInstance("SHA-256") : sha256;
-            return Arrays.copyOf(sha256.digest(command), 16);
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this Java runtime lacks the mandatory SHA-256 algorithm", e);
         }
     }
 
     /**
-     * Returns the stored result for a key, a conflict if the key was used for a different command, or null if the key
-     * is unused. {@code index} is the log index of the current command.
+     * Returns the stored result for a key, a conflict if the key was used for a different command, the answer of its
+     * receipt, or null if the key is unused. {@code index} is the log index of the current command.
      */
     synchronized @Nullable Stored answer(String key, byte[] hash, long index, long now) {
         KeyPages.Row row = rows.find(key);
         if (row == null || row.expiresAt() <= now) {
-            return null;
+            return hasReceipt(key, now) ? new Stored(Applied.Kind.ALREADY_APPLIED, index, NO_RESULT) : null;
         }
         return Arrays.equals(row.hash(), hash) ? row.stored() : new Stored(Applied.Kind.KEY_CONFLICT, index, NO_RESULT);
     }
@@ -142,18 +245,41 @@ public final class IdempotencyKeys {
         return row == null || row.expiresAt() <= now ? null : row.stored();
     }
 
-    synchronized void keep(Envelope.Key key, byte[] hash, Stored stored, long now, boolean grows) {
+    synchronized void keep(Envelope.Key key, byte[] hash, Stored stored, long now, boolean grows, boolean pinned) {
+        if (pinned) {
+            supportsReceipts = true;
+        }
         // The table can exceed its byte limit only if an earlier entry was flagged as growing.
         long limit = weight <= weightMax ? weightMax : key.max() == Envelope.Key.NO_EVICTION ? Long.MAX_VALUE : weight;
         remove(key.value());
-        long expiresAt = now > Long.MAX_VALUE - key.windowMillis() ? Long.MAX_VALUE : now + key.windowMillis();
-        add(new KeyPages.Row(key.value(), hash, expiresAt, stored));
+        add(new KeyPages.Row(key.value(), hash, later(now, key.windowMillis()), stored, pinned));
         while (rows.size() > key.max() || (!grows && weight > limit && rows.size() > 1)) {
             KeyPages.Row oldest = Objects.requireNonNull(rows.first());
             evicted += oldest.expiresAt() > now ? 1 : 0;
             subtract(rows.removeFirst());
         }
         publish();
+    }
+
+    /**
+     * Replaces the oldest results by receipts, on behalf of the entry at {@code index}. It stops at a recent result, or
+     * once it has visited rows of the given weight.
+     */
+    synchronized void shrink(long wanted, long window, long index, long now) {
+        supportsReceipts = true;
+        long done = 0;
+        for (KeyPages.Row row = rows.next();
+                row != null && done < wanted && isOld(row.expiresAt(), now, window);
+                row = rows.next()) {
+            done += weight(row);
+            if (rows.visit()) {
+                subtract(row);
+                if (row.expiresAt() > now) {
+                    receipts.add(row, Math.max(window, row.expiresAt() - now), index);
+                }
+            }
+        }
+        publishReceipts();
     }
 
     private void add(KeyPages.Row row) {
@@ -171,15 +297,23 @@ public final class IdempotencyKeys {
         checksum -= row == null ? 0 : row.checksum();
     }
 
+    private void publishReceipts() {
+        ofReceipts = receipts.sizeAt(Long.MIN_VALUE);
+        publish();
+    }
+
     private void publish() {
         KeyPages.Row oldest = rows.first();
+        KeyPages.Row next = rows.next();
         usage = new Usage(
                 rows.size(),
-                rows.bytesAtMost(),
+                rows.bytesAtMost() + ofReceipts.bytes(),
                 weight,
-                oldest == null ? Long.MAX_VALUE : oldest.expiresAt(),
+                Math.min(oldest == null ? Long.MAX_VALUE : oldest.expiresAt(), ofReceipts.firstExpiry()),
                 evicted,
-                rows.isSettled());
+                rows.isSettled(),
+                ofReceipts.count(),
+                next == null ? Long.MAX_VALUE : next.expiresAt());
     }
 
     /** Removes the keys that a command has released, and returns its other notices. */
@@ -202,17 +336,16 @@ public final class IdempotencyKeys {
 
     /** Postpones the expiry of every key by the given time, which may be negative. */
     synchronized void extend(long millis) {
-        Iterable<byte[]> pages = rows.pages();
-        rows = new KeyPages();
+        List<Iterable<byte[]>> pages = rows.pages();
+        rows = new KeyRows(rows.visited());
         weight = 0;
         checksum = 0;
-        for (byte[] page : pages) {
-            for (KeyPages.Row row : KeyPages.rowsOf(page)) {
-                long expiresAt = row.expiresAt() + Math.min(millis, Long.MAX_VALUE - row.expiresAt());
-                add(new KeyPages.Row(row.key(), row.hash(), expiresAt, row.stored()));
-            }
-        }
-        publish();
+        KeyRows.forEach(
+                pages,
+                row -> add(new KeyPages.Row(
+                        row.key(), row.hash(), later(row.expiresAt(), millis), row.stored(), row.pinned())));
+        receipts.extend(millis);
+        publishReceipts();
     }
 
     /** Removes expired keys, oldest first, and stops at the first key that has not expired. */
@@ -226,6 +359,10 @@ public final class IdempotencyKeys {
                     oldest = rows.first()) {
                 subtract(rows.removeFirst());
             }
+            if (ofReceipts.firstExpiry() <= now) {
+                receipts.sweep(now);
+                ofReceipts = receipts.sizeAt(Long.MIN_VALUE);
+            }
             publish();
         }
     }
@@ -236,30 +373,62 @@ public final class IdempotencyKeys {
      */
     synchronized Consumer<Packer> freeze() {
         int count = rows.size();
-        Iterable<byte[]> pages = rows.pages();
+        List<Iterable<byte[]>> pages = rows.pages();
         return out -> {
             out.integer(count);
-            pages.forEach(out::raw);
+            pages.forEach(part -> part.forEach(out::raw));
         };
+    }
+
+    /** Like {@link #freeze}, for the receipts. Returns null while older versions can still read this table. */
+    synchronized @Nullable Consumer<Packer> freezeReceipts() {
+        if (!supportsReceipts) {
+            return null;
+        }
+        long visited = rows.visited();
+        KeyReceipts frozen = receipts.copyAfter(0);
+        return out -> {
+            out.integer(visited);
+            frozen.write(out);
+        };
+    }
+
+    /** Restores the receipts before {@link #read}. It omits the blocks that have not changed after {@code cut}. */
+    synchronized void readReceipts(Unpacker in, long cut) {
+        supportsReceipts = true;
+        rows.resumeAfter(in.integer());
+        receipts = KeyReceipts.read(in, cut);
     }
 
     /** Returns a table that omits the keys up to a log index. The cost depends only on the number of later keys. */
     synchronized IdempotencyKeys after(long cut) {
         KeyPages.Row oldest = rows.first();
-        if (oldest == null || oldest.index() > cut) {
+        KeyReceipts laterReceipts = receipts.copyAfter(cut);
+        boolean hasOldRows = oldest != null && oldest.index() <= cut;
+        if (!hasOldRows && laterReceipts.omittedUpTo() == 0) {
             return this;
         }
         IdempotencyKeys recent = new IdempotencyKeys(weightMax);
-        long last = 0;
-        for (KeyPages.Row row : rows.from(cut)) {
+        recent.supportsReceipts = supportsReceipts;
+        recent.receipts = laterReceipts;
+        recent.rows.resumeAfter(rows.visited());
+        long[] last = {0};
+        rows.forEachFrom(cut, row -> {
             if (row.index() <= cut) {
-                last = row.index();
+                last[0] = row.index();
             } else {
                 recent.add(row);
             }
-        }
-        recent.omitted = new OmittedKeys(oldest.index(), oldest.expiresAt(), last, checksum - recent.checksum);
+        });
+        recent.omitted = oldest != null && hasOldRows
+                ? new OmittedKeys(oldest.index(), oldest.expiresAt(), last[0], checksum - recent.checksum)
+                : OmittedKeys.NONE;
         return recent;
+    }
+
+    /** Returns the least index of a snapshot with the keys that this table lacks, or 0 if it is whole. */
+    synchronized long omittedUpTo() {
+        return omitted == null ? 0 : Math.max(omitted.last(), receipts.omittedUpTo());
     }
 
     /** Returns the keys that this table lacks, or null if it is whole. */
@@ -273,8 +442,9 @@ public final class IdempotencyKeys {
     }
 
     /** Returns whether this table equals the one from which {@link #after} has made {@code recent}. */
-    boolean isOriginOf(IdempotencyKeys recent) {
-        return checksum == Objects.requireNonNull(recent.omitted).checksum() + recent.checksum;
+    synchronized boolean isOriginOf(IdempotencyKeys recent) {
+        return checksum == Objects.requireNonNull(recent.omitted).checksum() + recent.checksum
+                && receipts.headers().equals(recent.receipts.headers());
     }
 
     /**
@@ -293,12 +463,18 @@ public final class IdempotencyKeys {
         if (oldest != null && oldest.expiresAt() != old.firstExpiry()) {
             extend(old.firstExpiry() - oldest.expiresAt());
         }
-        for (KeyPages.Row later : recent.rows.from(0)) {
+        for (KeyPages.Row row = rows.next(); row != null && row.index() <= recent.rows.visited(); row = rows.next()) {
+            subtract(rows.visit() ? row : null);
+        }
+        rows.resumeAfter(recent.rows.visited());
+        recent.rows.forEachFrom(0, later -> {
             // A key may have expired and have been used again.
             remove(later.key());
             add(later);
-        }
-        publish();
+        });
+        supportsReceipts = recent.supportsReceipts;
+        receipts = recent.receipts.completedBy(receipts);
+        publishReceipts();
     }
 
     /** Restores this table, which must be empty, from a snapshot. It omits the keys up to the index {@code cut}. */
@@ -317,6 +493,7 @@ public final class IdempotencyKeys {
                 omitted = omitted == null ? OmittedKeys.of(row) : omitted.with(row);
             }
         }
-        publish();
+        omitted = omitted == null && receipts.omittedUpTo() > 0 ? OmittedKeys.NONE : omitted;
+        publishReceipts();
     }
 }

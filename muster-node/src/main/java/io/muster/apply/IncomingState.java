@@ -115,8 +115,7 @@ final class IncomingState {
     /** Returns the least index of a snapshot with the keys that the loaded base lacks, or 0 if it lacks none. */
     long missingKeys() {
         ReplicatedState tables = loaded == null ? null : loaded.tables();
-        OmittedKeys omitted = tables == null ? null : tables.keys.omitted();
-        return omitted == null ? 0 : omitted.last();
+        return tables == null ? 0 : tables.keys.omittedUpTo();
     }
 
     /** See {@link ReleaseTracker#loadKeys}. */

@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The limit on the heap that the idempotency keys of all groups of a node may use. This class is thread-safe. */
+/**
+ * The limit on the heap that the idempotency keys of all groups of a node may use. Old results shrink while it is
+ * <em>exhausted</em>, and it is <em>full</em> if that frees too little. This class is thread-safe.
+ */
 public final class KeyBudget {
     /** How long the computed total size of all keys is cached, because a node may have thousands of groups. */
     private static final long REUSE_MILLIS = 100;
@@ -25,7 +28,12 @@ public final class KeyBudget {
     /** How long a forecast is reused. Its search inflates pages on the event loop. */
     private static final long FORECAST_MILLIS = 10_000;
 
+    /** The part of the limit by which results that are about to shrink may exceed the node's total. */
+    private static final int EXCESS_PART = 8;
+
     private final long maxBytes;
+    private final boolean set;
+    private final long window;
     private final LongSupplier allowed;
     private final Runnable onAdmission;
     private final long unpackedMax;
@@ -34,19 +42,22 @@ public final class KeyBudget {
     private long checkedAt;
     private boolean reached;
     private boolean exhausted;
+    private boolean full;
     private long reserve;
     private long forecastAt;
     private long roomAt;
     private long sharedAt;
 
     /**
-     * Creates a budget.
+     * Creates a budget for keys with a window of a day.
      *
      * @param unpackedMax the budget is not enforced while the keys, if stored as objects, would need fewer bytes than
      *     this. Large results that fitted in the versions without a budget are thus not refused
      */
     public KeyBudget(long maxBytes, long unpackedMax) {
         this.maxBytes = maxBytes;
+        this.set = unpackedMax == 0;
+        this.window = Duration.ofDays(1).toMillis();
         this.unpackedMax = unpackedMax;
         this.allowed = () -> Long.MAX_VALUE;
         this.onAdmission = () -> {};
@@ -54,7 +65,8 @@ public final class KeyBudget {
 
     /** Creates a budget that also ends with the node's total, unless the application has set its size. */
     public KeyBudget(MusterConfig config, HeapBudget heap) {
-        boolean set = config.get(RuntimeKeys.IDEMPOTENCY_MAX_BYTES).isPresent();
+        this.set = config.get(RuntimeKeys.IDEMPOTENCY_MAX_BYTES).isPresent();
+        this.window = config.sessions().idempotencyWindow().toMillis();
         // A start fixes the total by what is stored, so it must not use the sum of a second ago.
         HeapBudget.Account account = heap.open(() -> heap.isLoaded() ? stored : storedNow(), set);
         this.maxBytes = RuntimeKeys.keyBudget(config, heap.heap());
@@ -97,7 +109,24 @@ public final class KeyBudget {
         return tables.get().stream().mapToLong(table -> table.bytesAt(now)).sum();
     }
 
-    /** Returns whether the budget has no room for a new key at the time {@code now}. Only the event loop calls this. */
+    /** Divides {@link #bytesAt} by what can shrink. */
+    public IdempotencyKeys.Parts partsAt(long now) {
+        return tables.get().stream()
+                .map(table -> table.partsAt(now, window))
+                .reduce(IdempotencyKeys.Parts.NONE, IdempotencyKeys.Parts::plus);
+    }
+
+    /** Returns this node's {@code muster.idempotency.window} in milliseconds. */
+    public long window() {
+        return window;
+    }
+
+    /** Returns false if the budget had room a second ago. It does not measure anything. */
+    public boolean mayBeExhausted() {
+        return stored >= maxBytes();
+    }
+
+    /** Returns whether the keys have reached the limit at the time {@code now}. Only the event loop calls this. */
     public boolean isExhausted(long now) {
         if (Math.abs(now - checkedAt) >= REUSE_MILLIS) {
             checkedAt = now;
@@ -108,7 +137,8 @@ public final class KeyBudget {
             long bytes = atMost < maxBytes() ? atMost : bytesAt(now);
 
             reached = bytes >= maxBytes();
-            exhausted = exhausts(bytes);
+            exhausted = exhausts(bytes, bytes);
+            full = exhausted && fills(now);
             reserve = maxBytes() / 4 / Math.max(1, tables.get().size());
         }
         return exhausted;
@@ -119,10 +149,31 @@ public final class KeyBudget {
         return isExhausted(now) || reached;
     }
 
-    private boolean exhausts(long bytes) {
-        long keys =
-                tables.get().stream().mapToLong(table -> table.usage().keys()).sum();
-        return bytes >= allowed.getAsLong() || (bytes >= maxBytes && bytes + UNPACKED_OVERHEAD * keys >= unpackedMax);
+    /** Returns whether a new key has no room even if the old results shrink. Only the event loop calls this. */
+    public boolean isFull(long now) {
+        return isExhausted(now) && full;
+    }
+
+    /** Receipts may exceed the default limit, but neither one that is set nor the node's total. */
+    private boolean fills(long now) {
+        IdempotencyKeys.Parts parts = partsAt(now);
+        return exhausts(
+                parts.total() - Math.min(parts.old(), maxBytes() / EXCESS_PART),
+                parts.own() + parts.recent() + (set ? parts.receipts() : 0));
+    }
+
+    private boolean exhausts(long ofTotal, long ofLimit) {
+        long keys = tables.get().stream()
+                .map(IdempotencyKeys::usage)
+                .mapToLong(usage -> usage.keys() + usage.receipts())
+                .sum();
+        return ofTotal >= allowed.getAsLong()
+                || (ofLimit >= maxBytes && ofLimit + UNPACKED_OVERHEAD * keys >= unpackedMax);
+    }
+
+    private boolean lacksRoom(long time, boolean shrinks) {
+        long bytes = bytesAt(time);
+        return exhausts(bytes, bytes) && (!shrinks || fills(time));
     }
 
     /**
@@ -133,8 +184,11 @@ public final class KeyBudget {
         return isExhausted(now) && table.bytesAt(now) < reserve;
     }
 
-    /** Returns the time until enough keys have expired, to within a second. Only the event loop calls this. */
-    public Duration untilRoom(long now) {
+    /**
+     * Returns the time until enough keys have expired, or can shrink if {@code shrinks} is true, to within a second.
+     * Only the event loop calls this.
+     */
+    public Duration untilRoom(long now, boolean shrinks) {
         if (roomAt <= now || Math.abs(now - forecastAt) >= FORECAST_MILLIS) {
             long first = Math.clamp(
                     tables.get().stream()
@@ -142,13 +196,13 @@ public final class KeyBudget {
                             .min()
                             .orElse(now),
                     now,
-                    now + WAIT_MAX);
+                    shrinks ? now : now + WAIT_MAX);
             long wait = SECOND;
-            while (wait < WAIT_MAX && exhausts(bytesAt(first + wait))) {
+            while (wait < WAIT_MAX && lacksRoom(first + wait, shrinks)) {
                 wait *= 2;
             }
             for (long step = wait / 4; step >= SECOND; step /= 2) {
-                wait -= exhausts(bytesAt(first + wait - step)) ? 0 : step;
+                wait -= lacksRoom(first + wait - step, shrinks) ? 0 : step;
             }
             forecastAt = now;
             roomAt = first + wait;

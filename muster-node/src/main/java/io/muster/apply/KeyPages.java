@@ -20,14 +20,31 @@ final class KeyPages {
     private static final int PAGE_BITS = 32;
     private static final long PAGE_MASK = (1L << PAGE_BITS) - 1;
 
-    /** An idempotency key with its expiry time, and the hash and result of the command that first used the key. */
+    /** The beginnings of Muster's own keys. Earlier versions have stored such keys without pinning them. */
+    private static final List<String> OWN_PREFIXES =
+            List.of("outbox/", "muster-import/", "muster-admin/", "muster-schedule:", "muster-trigger:");
+
+    /**
+     * An idempotency key with its expiry time, and the hash and result of the command that first used the key.
+     *
+     * @param pinned whether its entry had the mark of {@link Envelope#markPinned}
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Row(String key, byte[] hash, long expiresAt, Stored stored) {
+    record Row(String key, byte[] hash, long expiresAt, Stored stored, boolean pinned) {
         static Row read(Unpacker in) {
-            return new Row(in.string(), in.binary(), in.integer(), Stored.read(in));
+            boolean pinned = in.nil();
+            return new Row(in.string(), in.binary(), in.integer(), Stored.read(in), pinned);
+        }
+
+        /** Returns whether a receipt may replace this row. One for a rejected command would say that it was applied. */
+        boolean mayShrink() {
+            return !pinned && stored.kind() == Applied.Kind.RESULT && !isOwn(key);
         }
 
         void write(Packer out) {
+            if (pinned) {
+                out.nil();
+            }
             out.string(key);
             out.binary(hash);
             out.integer(expiresAt);
@@ -60,6 +77,16 @@ final class KeyPages {
     private int size;
     private @Nullable Row first;
     private int firstLength;
+
+    /** Returns whether a key is one of Muster's own by its text. This rule is part of the data format. */
+    static boolean isOwn(String key) {
+        for (String prefix : OWN_PREFIXES) {
+            if (key.startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     int size() {
         return size;
@@ -129,6 +156,12 @@ final class KeyPages {
         return rows;
     }
 
+    /** Estimates the heap of the rows that have not expired at {@code now}. */
+    long bytesAt(long now) {
+        Row oldest = first();
+        return oldest == null || oldest.expiresAt > now ? bytes() : bytes() - expiredBytes(now);
+    }
+
     /** Estimates the heap of the oldest pages whose rows have all expired. */
     long expiredBytes(long now) {
         // A binary search suffices, because keys expire roughly in order of arrival.
@@ -146,9 +179,11 @@ final class KeyPages {
                 low = number + 1;
             }
         }
-        return low >= pages.end()
-                ? bytes()
-                : bytes() * Math.max(0, low - 1 - pages.first()) / (pages.end() - pages.first());
+        if (low >= pages.end() || low == pages.first()) {
+            return low >= pages.end() ? bytes() : 0;
+        }
+        long whole = rowsOf(pages.get(low - 1)).getLast().expiresAt > now ? low - 1 : low;
+        return bytes() * (whole - pages.first()) / (pages.end() - pages.first());
     }
 
     @Nullable

@@ -13,6 +13,9 @@ import io.muster.codec.msgpack.Unpacker;
  * @param checksum the sum of the checksums of the keys
  */
 record OmittedKeys(long first, long firstExpiry, long last, long checksum) {
+    /** Describes a base that omits only receipts. */
+    static final OmittedKeys NONE = new OmittedKeys(0, 0, 0, 0);
+
     static OmittedKeys of(KeyPages.Row row) {
         return new OmittedKeys(row.index(), row.expiresAt(), row.index(), row.checksum());
     }

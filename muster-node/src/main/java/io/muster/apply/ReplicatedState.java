@@ -153,6 +153,7 @@ public final class ReplicatedState {
     }
 
     void loadKeys(StateFormat.Reader reader, long cut) throws IOException {
+        reader.optionalSection("receipts", in -> keys.readReceipts(in, cut));
         reader.optionalSection("omitted", keys::readOmitted);
         appliedBulk = reader.sectionThenMarker("keys", in -> keys.read(in, cut), "bulk");
     }
@@ -291,6 +292,7 @@ public final class ReplicatedState {
         long[] log = {releases.snapshotIndex(applied), logMillis, fingerprint, duplicates};
         Consumer<Packer> frozenSessions = sessions.freeze();
         Consumer<Packer> frozenKeys = table.freeze();
+        Consumer<Packer> receipts = table.freezeReceipts();
         OmittedKeys omitted = table.omitted();
         boolean bulk = appliedBulk;
         boolean events = keepsEvents;
@@ -314,6 +316,9 @@ public final class ReplicatedState {
                 }
             });
             out.section("sessions", frozenSessions);
+            if (receipts != null) {
+                out.section("receipts", receipts);
+            }
             if (omitted != null) {
                 out.section("omitted", omitted::write);
             }
@@ -412,19 +417,23 @@ public final class ReplicatedState {
     }
 
     private Applied applySession(Entry entry) {
-        boolean opened = true;
+        Applied.Kind outcome = Applied.Kind.SESSION_OPENED;
         if (Envelope.isErasure(entry.payload())) {
             sessions.eraseResults(Envelope.erasedUpTo(entry.payload()));
             advance(Envelope.millis(entry.payload()));
+        } else if (Envelope.isShrinking(entry.payload())) {
+            Envelope.Shrinking request = Envelope.decodeShrinking(entry.payload());
+            advance(Envelope.millis(entry.payload()));
+            keys.shrink(request.weight(), request.windowMillis(), entry.index(), logMillis);
+            outcome = Applied.Kind.NOTHING;
         } else {
             Envelope.Open open = Envelope.decodeSession(entry.payload());
             advance(open.millis());
-            opened = sessions.open(open, entry.index(), logMillis);
+            outcome = sessions.open(open, entry.index(), logMillis) ? outcome : Applied.Kind.SESSION_UNKNOWN;
         }
         sessions.sweep(logMillis);
         keys.sweep(logMillis);
-        return Applied.of(
-                entry.index(), entry.term(), opened ? Applied.Kind.SESSION_OPENED : Applied.Kind.SESSION_UNKNOWN);
+        return Applied.of(entry.index(), entry.term(), outcome);
     }
 
     private Applied applyCommand(Entry entry) {
@@ -483,9 +492,16 @@ public final class ReplicatedState {
         ran = result.kind() == Applied.Kind.RESULT;
         sessions.keep(session, sequence, result);
         if (key != null) {
-            keys.keep(key, hash, result, logMillis, command.grows());
+            keep(entry, key, hash, result, command.grows());
         }
         return Applied.of(entry.index(), entry.term(), result);
+    }
+
+    private void keep(Entry entry, Envelope.Key key, byte[] hash, Stored result, boolean grows) {
+        keys.keep(key, hash, result, logMillis, grows, Envelope.isPinned(entry.payload()));
+        if (Envelope.shrinks(entry.payload())) {
+            keys.shrink(2 * IdempotencyKeys.weight(key.value(), result), key.windowMillis(), entry.index(), logMillis);
+        }
     }
 
     private Applied duplicate(Entry entry, Stored kept) {

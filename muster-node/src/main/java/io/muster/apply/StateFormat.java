@@ -27,9 +27,13 @@ import org.jspecify.annotations.Nullable;
  *  "sessions" 1  int least chosen at, int count, count times:
  *                  int id, int chosen at, int floor, int timeout in ms, int expires at, int results, each:
  *                    int sequence, answer
+ *  "receipts" 1  present once an entry has pinned a key or asked for shrinking:
+ *                int index of the last key that shrinking has visited, int count, count times:
+ *                  the {@link ReceiptBlock.Header}, bool whether the receipts follow, and those in ascending
+ *                  order, 4,096 in each bin
  *  "omitted"  1  the {@link OmittedKeys}; only in the base of a switch, whose "keys" are then the later ones
  *  "keys"     1  int count, count times, the oldest first:
- *                  str key, bin hash of the command, int expires at, answer
+ *                  nil if the key is pinned, str key, bin hash of the command, int expires at, answer
  *  "bulk"     1  nothing; present once a bulk write was applied
  *  "handler"  1  what the handler writes, as bin, bin, ... nil
  *

@@ -6,7 +6,7 @@ import io.muster.codec.msgpack.Unpacker;
 /**
  * The result that is stored for retries of a command.
  *
- * @param kind {@link Applied.Kind#RESULT}, {@link Applied.Kind#KEY_CONFLICT} or {@link Applied.Kind#REJECTED}
+ * @param kind {@link Applied.Kind#RESULT}, or the reason why there is none
  * @param index the log index that produced it
  * @param result bytes of the result, never changed
  */
@@ -28,7 +28,11 @@ record Stored(Applied.Kind kind, long index, byte[] result) {
     static Stored read(Unpacker in) {
         long code = in.integer();
         for (Applied.Kind kind : new Applied.Kind[] {
-            Applied.Kind.RESULT, Applied.Kind.KEY_CONFLICT, Applied.Kind.REJECTED, Applied.Kind.STALE
+            Applied.Kind.RESULT,
+            Applied.Kind.KEY_CONFLICT,
+            Applied.Kind.REJECTED,
+            Applied.Kind.STALE,
+            Applied.Kind.ALREADY_APPLIED
         }) {
             if (kind.code() == code) {
                 return new Stored(kind, in.integer(), in.binary());

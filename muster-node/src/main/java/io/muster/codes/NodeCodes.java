@@ -17,6 +17,7 @@ public final class NodeCodes {
     public static final String APPLICATION_FAILED = "MUSTER-0112";
     public static final String BAD_SESSION = "MUSTER-0113";
     public static final String REENTRANT_CALL = "MUSTER-0114";
+    public static final String ALREADY_APPLIED = "MUSTER-0118";
     public static final String WRITE_WITHOUT_KEY = "MUSTER-0119";
 
     // Storage

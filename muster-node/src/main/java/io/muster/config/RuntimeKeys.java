@@ -93,7 +93,7 @@ public final class RuntimeKeys {
     public static final ConfigKey<Duration> IDEMPOTENCY_WINDOW = KEYS.duration("muster.idempotency.window")
             .component(config -> config.sessions().idempotencyWindow())
             .byDefault("24h")
-            .describe("How long the result for an idempotency key is kept, in log time.");
+            .describe("How long an idempotency key is kept, in log time.");
 
     public static final ConfigKey<Integer> IDEMPOTENCY_MAX = KEYS.integer("muster.idempotency.max", 1, 10_000_000)
             .component(config -> config.sessions().idempotencyMax())
@@ -104,7 +104,8 @@ public final class RuntimeKeys {
     public static final ConfigKey<Optional<Long>> IDEMPOTENCY_MAX_BYTES = KEYS.size(
                     "muster.idempotency.max-bytes", "1KiB", "1TiB")
             .optional("a quarter of the heap, within the heap budget")
-            .describe("Heap for the idempotency keys of all groups of a node. Beyond it, new keys are refused.");
+            .describe("Heap for the idempotency keys of all groups of a node. Beyond it, old results shrink to"
+                    + " [receipts](capacity.md#idempotency-keys), and new keys are refused if that frees too little.");
 
     public static final ConfigKey<MusterConfig.Readiness> HEALTH_READINESS = KEYS.choice(
                     "muster.health.readiness", "member", "quorum", "caught-up")

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** Collects the current values of all metrics of a node, on the caller's thread. */
@@ -75,6 +76,13 @@ final class MetricsCollector {
     SortedMap<String, Long> collect() {
         SortedMap<String, Long> values = new TreeMap<>(parts.context().metrics().values());
         gauges.forEach((name, gauge) -> values.put(name, gauge.getAsLong()));
+        IdempotencyKeys.Parts keys = parts.context()
+                .metrics()
+                .keyBudget()
+                .partsAt(parts.environment().clock().millis());
+        values.put("muster_idempotency_protected_bytes{kind=\"own\"}", keys.own());
+        values.put("muster_idempotency_protected_bytes{kind=\"recent\"}", keys.recent());
+        values.put("muster_idempotency_protected_bytes{kind=\"receipts\"}", keys.receipts());
         LogStats stats = log.stats();
         values.put("muster_log_appends_total", stats.entries());
         values.put("muster_log_bytes_total", stats.bytes());
@@ -139,6 +147,12 @@ final class MetricsCollector {
         values.put("muster_values_discarded" + label, discarded == null || discarded.warning() == null ? 0L : 1L);
         IdempotencyKeys.Usage keys = localGroup.state().keys().usage();
         values.put("muster_idempotency_keys" + label, (long) keys.keys());
+        values.put("muster_idempotency_receipts" + label, keys.receipts());
+        values.put(
+                "muster_idempotency_oldest_result_seconds" + label,
+                TimeUnit.MILLISECONDS.toSeconds(keys.oldestResultAge(
+                        parts.environment().clock().millis(),
+                        parts.context().metrics().keyBudget().window())));
         values.put("muster_idempotency_bytes" + label, keys.bytes());
         values.put(
                 "muster_idempotency_fill_ppm" + label,

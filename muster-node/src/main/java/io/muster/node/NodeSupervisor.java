@@ -332,6 +332,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         repairs.check(localGroup);
         generations.check(localGroup, now);
         localGroup.driver().checkStanding();
+        localGroup.driver().shrinkKeys();
         PublishedStatus seen = localGroup.driver().published();
         if (health.logSpace() == LogSpace.NONE) {
             localGroup.driver().coordinator().placement().stepAside(seen.status());

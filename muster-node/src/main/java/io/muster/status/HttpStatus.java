@@ -1,5 +1,6 @@
 package io.muster.status;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.CommandRejectedException;
 import io.muster.GroupException;
 import io.muster.IdempotencyConflictException;
@@ -40,7 +41,9 @@ public final class HttpStatus {
         if (failure instanceof GroupException missing && missing.reason() == GroupException.Reason.GONE) {
             return NOT_FOUND;
         }
-        if (failure instanceof IdempotencyConflictException || failure.code().startsWith("MUSTER-06")) {
+        if (failure instanceof IdempotencyConflictException
+                || failure instanceof AlreadyAppliedException
+                || failure.code().startsWith("MUSTER-06")) {
             return CONFLICT;
         }
         if (failure instanceof CommandRejectedException rejected) {

@@ -136,7 +136,8 @@ class ExactlyOnceTest {
                 }
             }
             case STALE -> {}
-            case SESSION_OPENED, NOTHING, REJECTED, PAUSED, UNSUPPORTED -> throw new AssertionError(applied.toString());
+            case SESSION_OPENED, NOTHING, REJECTED, PAUSED, UNSUPPORTED, ALREADY_APPLIED ->
+                throw new AssertionError(applied.toString());
         }
         answers.put(id, applied.kind());
     }

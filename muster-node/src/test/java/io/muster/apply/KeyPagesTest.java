@@ -23,7 +23,7 @@ class KeyPagesTest {
 
     private static KeyPages.Row row(String key, int index, int resultBytes) {
         return new KeyPages.Row(
-                key, new byte[16], index, new Stored(Applied.Kind.RESULT, index, new byte[resultBytes]));
+                key, new byte[16], index, new Stored(Applied.Kind.RESULT, index, new byte[resultBytes]), false);
     }
 
     private static long indexOf(KeyPages.Row row) {
@@ -84,7 +84,7 @@ class KeyPagesTest {
             random.nextBytes(hash);
             String key = new UUID(random.nextLong(), random.nextLong()).toString();
             rows.add(new KeyPages.Row(
-                    key, hash, 1_800_000_000_000L + 20L * i, new Stored(Applied.Kind.RESULT, i, new byte[4])));
+                    key, hash, 1_800_000_000_000L + 20L * i, new Stored(Applied.Kind.RESULT, i, new byte[4]), false));
             pages.add(rows.getLast());
         }
         assertTrue(pages.bytes() / rows.size() < 85, () -> pages.bytes() / rows.size() + " bytes for a key");

@@ -30,6 +30,7 @@ class OmittedKeysTest {
                 new byte[16],
                 new Stored(Applied.Kind.RESULT, index, new byte[result]),
                 index,
+                false,
                 false);
     }
 

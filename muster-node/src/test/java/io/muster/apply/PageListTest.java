@@ -83,7 +83,7 @@ class PageListTest {
         new SplittableRandom(3).nextBytes(noise);
         for (int i = 1; i <= count; i++) {
             Stored stored = new Stored(Applied.Kind.RESULT, i, Arrays.copyOf(noise, 2000));
-            keys.keep(new Envelope.Key("k" + i, 10_000, count), new byte[16], stored, 0, true);
+            keys.keep(new Envelope.Key("k" + i, 10_000, count), new byte[16], stored, 0, true, false);
             // The first key already finds the budget divided, as on a node that has been idle.
             budget.tick(1_000_000_000L + i * 1_000_000_000L / perSecond);
         }
@@ -112,8 +112,8 @@ class PageListTest {
         KeyPages same = new KeyPages();
         for (int i = 1; i <= 3000; i++) {
             Stored stored = new Stored(Applied.Kind.RESULT, i, new byte[2000]);
-            keys.keep(new Envelope.Key("k" + i, 10_000, 10_000), new byte[16], stored, 0, false);
-            same.add(new KeyPages.Row("k" + i, new byte[16], 10_000, stored));
+            keys.keep(new Envelope.Key("k" + i, 10_000, 10_000), new byte[16], stored, 0, false, false);
+            same.add(new KeyPages.Row("k" + i, new byte[16], 10_000, stored, false));
         }
         assertTrue(keys.usage().bytes() > same.bytes());
         assertEquals(same.bytes(), keys.bytesAt(0));

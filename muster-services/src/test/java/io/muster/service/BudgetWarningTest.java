@@ -3,6 +3,7 @@ package io.muster.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.scope.AcceptedWork;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowFailure;
@@ -38,7 +39,10 @@ class BudgetWarningTest {
             cluster.sim().runFor(Duration.ofSeconds(4));
             for (int minute = 0; minute < 17; minute++) {
                 cluster.on("n1").workflows().start(Failing.class, "w" + minute, "x".repeat(500));
+                // The results of other keys would shrink in time.
+                AcceptedWork work = AcceptedWork.begin(null);
                 cluster.on("n1").collections().counter("c").add(1, "k".repeat(50) + minute);
+                work.end();
                 cluster.sim().runFor(Duration.ofSeconds(1));
                 cluster.sim().jump(Duration.ofMinutes(1));
                 cluster.sim().runFor(Duration.ofSeconds(2));

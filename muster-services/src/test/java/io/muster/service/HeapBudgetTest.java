@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.ApplyContext;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
@@ -14,6 +15,7 @@ import io.muster.WriteOptions;
 import io.muster.apply.TypedStateMachine;
 import io.muster.config.ClientIds;
 import io.muster.config.HeapBudget;
+import io.muster.scope.AcceptedWork;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.internal.problems.Problem;
@@ -621,12 +623,31 @@ class HeapBudgetTest {
         start();
         put(0, 70);
         fill(30, i -> {
-            write("n1", "k" + i);
+            // A key of accepted work never shrinks.
+            AcceptedWork work = AcceptedWork.begin(null);
+            try {
+                write("n1", "k" + i);
+            } finally {
+                work.end();
+            }
             pass(Duration.ofMinutes(1));
         });
         assertEquals(96, call("k", 0, 96).length());
         String follower = sim.leader("default").equals("n1") ? "n2" : "n1";
         assertTrueWait(() -> write(follower, "new"));
+    }
+
+    @Test
+    void recentResultsTellWhenTheyShrink() {
+        start();
+        put(0, 70);
+        fill(30, i -> {
+            write("n1", "k" + i);
+            pass(Duration.ofSeconds(18));
+        });
+        String follower = sim.leader("default").equals("n1") ? "n2" : "n1";
+        assertTrueWait(() -> write(follower, "new"));
+        assertThrows(AlreadyAppliedException.class, () -> write(follower, "k0"));
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.muster.BackupException;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.apply.Envelope;
+import io.muster.apply.IdempotencyKeys;
 import io.muster.inspect.Erasure.Holder;
 import io.muster.inspect.History;
 import io.muster.log.IdentityFile;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -139,12 +141,16 @@ final class LocalErasure {
             result("they were not erased", write.future);
         });
         catchUp(target);
-        var keys = target.group.state().keys().expiriesUpTo(deleted);
-        if (keys.getCount() > 0 && !target.group.state().standing().isStandby()) {
+        IdempotencyKeys keys = target.group.state().keys();
+        listKeys("idempotency keys with their results", keys.expiriesUpTo(deleted), target);
+        listKeys("hashes of idempotency keys", keys.receiptExpiriesUpTo(deleted), target);
+    }
+
+    private void listKeys(String what, LongSummaryStatistics expiries, Target target) {
+        if (expiries.getCount() > 0 && !target.group.state().standing().isStandby()) {
             holders.add(Holder.kept(
-                    "idempotency keys with their results, in "
-                            + (target.name.startsWith("muster-shard-") ? "the shards" : "group " + target.name),
-                    Instant.ofEpochMilli(keys.getMax()),
+                    what + ", in " + (target.name.startsWith("muster-shard-") ? "the shards" : "group " + target.name),
+                    Instant.ofEpochMilli(expiries.getMax()),
                     "they keep retries from running twice"));
         }
     }

@@ -43,6 +43,7 @@ public enum RefusalCode {
     TOO_LARGE(7, CommandRejectedException.CODE, ""),
     VOIDED(8, VoidedWriteException.VOIDED, ""),
     REPEATED(9, VoidedWriteException.REPEATED, ""),
+    ALREADY_APPLIED(22, SessionExpiredException.CODE, RefusalCode.ALREADY_APPLIED_PHRASE),
     SESSION_EXPIRED(10, SessionExpiredException.CODE, ""),
     KEY_CONFLICT(11, IdempotencyConflictException.CODE, ""),
     DISK_FULL(12, StorageException.Reason.DISK_FULL),
@@ -69,6 +70,12 @@ public enum RefusalCode {
 
     /** The limit of a {@link #FORWARDED_FULL} refusal, which older nodes take for {@link #OVERLOADED}. */
     public static final String FORWARDED_PHRASE = "the leader's queue of forwarded writes";
+
+    /**
+     * The phrase of {@link #ALREADY_APPLIED}. An older client takes that reply for a result that is lost. After a
+     * conflict, it might send the write again without its key.
+     */
+    public static final String ALREADY_APPLIED_PHRASE = "already applied";
 
     /** The end of the message of an {@link OverloadedException}, which carries its time to wait. */
     private static final Pattern WAIT = Pattern.compile(" is full, retry in (\\d{1,15}) ms");

@@ -40,6 +40,7 @@ import io.muster.raft.EntryKind;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
 import io.muster.scope.AcceptedWork;
+import io.muster.scope.OwnKeys;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.Tracer;
 import java.time.Duration;
@@ -319,6 +320,8 @@ public final class GroupHandle implements Group, RefusedIds {
                 command);
         if (AcceptedWork.isRunning()) {
             Envelope.markAccepted(envelope);
+        } else if (key != null && OwnKeys.areUsed()) {
+            Envelope.markOwnKey(envelope);
         }
         return new WriteCall(
                 id,

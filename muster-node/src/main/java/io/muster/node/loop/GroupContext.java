@@ -40,16 +40,17 @@ public record GroupContext(
                         schemas,
                         applyGate == null ? null : applyGate.repeats(),
                         new KeyAdmission(
-                                state::keys,
-                                node.metrics().keyBudget(),
-                                KeyAdmission.WEIGHT_MAX,
-                                () -> Math.max(
-                                        node.peerAdmission()
-                                                .clockGuard()
-                                                .clock()
-                                                .millis(),
-                                        state.state().logMillis()),
-                                () -> state.term() >= term.getAsLong()))
+                                        state::keys,
+                                        node.metrics().keyBudget(),
+                                        KeyAdmission.WEIGHT_MAX,
+                                        () -> Math.max(
+                                                node.peerAdmission()
+                                                        .clockGuard()
+                                                        .clock()
+                                                        .millis(),
+                                                state.state().logMillis()),
+                                        () -> state.term() >= term.getAsLong())
+                                .upgradedWhen(() -> node.peerAdmission().olderMember() == null))
                 .caughtUpWhen(() -> state.term() >= term.getAsLong())
                 .keepingEventsWhen(() -> state.state().keepsEvents())
                 .deferringWith(state::refusalInDispute)

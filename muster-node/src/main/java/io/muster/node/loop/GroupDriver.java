@@ -233,6 +233,15 @@ public final class GroupDriver {
         stateTraffic.checkStanding();
     }
 
+    /** Makes old results of idempotency keys shrink, if this node leads and the keys have reached their limit. */
+    public void shrinkKeys() {
+        byte[] envelope = published().status().role() == Role.LEADER ? versions.shrinking() : null;
+        if (envelope != null) {
+            begin();
+            proposals.propose(envelope);
+        }
+    }
+
     public int id() {
         return groupContext.id();
     }

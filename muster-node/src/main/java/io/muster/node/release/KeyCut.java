@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.apply.IdempotencyKeys;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.standing.ReplicaStanding;
@@ -60,7 +61,8 @@ final class KeyCut {
     }
 
     private boolean isWorthwhile(ReleaseView view) {
-        return group.state().keys().usage().weight() > group.tasks().chunkBytes() && isPossible(view);
+        IdempotencyKeys.Usage keys = group.state().keys().usage();
+        return keys.weight() + Long.BYTES * keys.receipts() > group.tasks().chunkBytes() && isPossible(view);
     }
 
     /** Forgets what belongs to an earlier switch. */

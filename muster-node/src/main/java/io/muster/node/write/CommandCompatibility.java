@@ -12,6 +12,7 @@ import io.muster.apply.JsonRollbacks;
 import io.muster.apply.MalformedEnvelopeException;
 import io.muster.apply.NewerCommands;
 import io.muster.apply.WorkSource;
+import io.muster.config.RuntimeKeys;
 import io.muster.duty.ConfinedTo;
 import io.muster.inspect.Rewindable;
 import io.muster.node.call.RefusalCode;
@@ -280,6 +281,13 @@ public final class CommandCompatibility {
     /** Returns a COMMAND envelope that must be logged before this one, or null. See {@link SecretRenewal}. */
     public byte @Nullable [] precedent(byte[] envelope) {
         return secrets == null ? null : secrets.carrierFor(envelope);
+    }
+
+    /** Returns a SESSION envelope that makes old results of idempotency keys shrink, or null if none should. */
+    public byte @Nullable [] shrinking() {
+        return keys == null || RuntimeKeys.evictsKeys(node.config()) || gate.whyWritesWait() != null
+                ? null
+                : keys.shrinking();
     }
 
     /**

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers the writes that other nodes have forwarded to this leader. */
 public final class ForwardedWriteReplies {
     private static final String CONFLICT = IdempotencyConflictException.CODE + " key used before";
+    private static final String APPLIED = SessionExpiredException.CODE + " " + RefusalCode.ALREADY_APPLIED_PHRASE;
     private static final String NO_SESSION = SessionExpiredException.CODE + " session unknown";
     private static final String TOO_LARGE = SessionExpiredException.CODE + " result larger than a frame";
 
@@ -55,6 +56,8 @@ public final class ForwardedWriteReplies {
                                 Payload.wrap(result.result())));
             case SESSION_UNKNOWN -> refuse(call, RefusalCode.SESSION_EXPIRED, NO_SESSION);
             case KEY_CONFLICT -> refuse(call, RefusalCode.KEY_CONFLICT, CONFLICT);
+            case ALREADY_APPLIED ->
+                send(call, RefusalCode.ALREADY_APPLIED.reply(group, call.token(), Call.Reply.UNKNOWN, APPLIED));
             case REJECTED -> refuse(call, RefusalMapper.rejected(result.result(), null));
             case PAUSED, UNSUPPORTED -> refuse(call, CommandCompatibility.skipped(result, null));
             case STALE -> send(call, resultLost(call, NO_SESSION));

@@ -20,12 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a write with a new idempotency key out of the log while there is no room for the key. A stored key always
- * passes. The leader checks this, because a caller's node may lag or hold no replica.
+ * passes. At the limit, it makes old results shrink to receipts. The leader does this, because a caller's node may lag
+ * or hold no replica.
  */
 @ConfinedTo("loop")
 public final class KeyAdmission {
     /**
-     * The weight of the key table from which the leader marks a write as growing, so that its key evicts no other.
+     * The weight of the key table from which the leader marks a write with a maximum number of keys as growing.
      * Unmarked writes evict keys at a slightly higher weight, which leaves room for pending writes.
      */
     public static final long WEIGHT_MAX = ApplyLimits.DEFAULT.keyBytes() - (2 << 20);
@@ -33,15 +34,25 @@ public final class KeyAdmission {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     private static final int RECENT_MAX = 1024;
 
+    /** The part of a table that one {@link #shrinking} visits. */
+    private static final int SHRINKING_PART = 64;
+
+    /** The most weight of one {@link #shrinking}, about 10,000 small results, because later entries wait for it. */
+    private static final long SHRINKING_WEIGHT_MAX = 4 << 20;
+
+    private static final long SHRINKING_PAUSE_MILLIS = 1000;
+
     private final Supplier<IdempotencyKeys> table;
     private final KeyBudget budget;
     private final long weightMax;
     private final LongSupplier clock;
     private final BooleanSupplier caughtUp;
+    private BooleanSupplier upgraded = () -> false;
     /** The hashes of the keys admitted last. A follower may answer their writes before this node applies them. */
     private int[] recent = new int[0];
 
     private int passed;
+    private long shrunkAt;
 
     /**
      * Creates the check of one group.
@@ -62,6 +73,21 @@ public final class KeyAdmission {
         this.caughtUp = caughtUp;
     }
 
+    /** Sets the test of whether all members support receipts. */
+    public KeyAdmission upgradedWhen(BooleanSupplier test) {
+        upgraded = test;
+        return this;
+    }
+
+    /** A member that has been down since this node started counts as older, unless the log shows otherwise. */
+    private boolean supportsReceipts() {
+        return table.get().supportsReceipts() || upgraded.getAsBoolean();
+    }
+
+    private boolean shrinks(Envelope.Key key) {
+        return key.max() == Envelope.Key.NO_EVICTION && supportsReceipts();
+    }
+
     /** Returns the exception that refuses a write, or null if the leader may append it. */
     @Nullable
     MusterException refusal(@Nullable CommandId id, Payload envelope) {
@@ -80,13 +106,13 @@ public final class KeyAdmission {
             return null;
         }
         return caughtUp.getAsBoolean()
-                ? new OverloadedException(RefusalCode.KEYS_FULL_PHRASE + limit, untilRoom(), id)
+                ? new OverloadedException(RefusalCode.KEYS_FULL_PHRASE + limit, untilRoom(key), id)
                 : new NoQuorumException("the new leader has not applied its log yet", RETRY_AFTER, id);
     }
 
-    private Duration untilRoom() {
+    private Duration untilRoom(Envelope.Key key) {
         long now = clock.getAsLong();
-        return budget.isExhausted(now) ? budget.untilRoom(now) : RETRY_AFTER;
+        return budget.isExhausted(now) ? budget.untilRoom(now, shrinks(key)) : RETRY_AFTER;
     }
 
     /** Returns whether a write has an idempotency key that the group has stored. */
@@ -112,6 +138,9 @@ public final class KeyAdmission {
         if (budget.isInReserve(table.get(), now)) {
             return null;
         }
+        if (budget.isExhausted(now) && !budget.isFull(now) && shrinks(key)) {
+            return null;
+        }
         // With key.max() keys, a group replaces its oldest key, so it needs no more of the budget.
         return usage.keys() < key.max() && !(evicts && heavy) && budget.isExhausted(now)
                 ? " (muster.idempotency.max-bytes=" + budget.maxBytes()
@@ -119,12 +148,43 @@ public final class KeyAdmission {
                 : null;
     }
 
-    /** Marks an envelope as growing if its key could otherwise displace another before the table is full. */
+    /** Marks whether the key of an envelope may displace another, may shrink later, and makes old results shrink. */
     void mark(byte[] envelope) {
+        Envelope.Key key = Envelope.keyOf(Payload.wrap(envelope));
+        if (key == null) {
+            return;
+        }
         IdempotencyKeys.Usage usage = table.get().usage();
-        Envelope.Key key = usage.weight() < weightMax ? null : Envelope.keyOf(Payload.wrap(envelope));
-        if (key != null && (key.max() == Envelope.Key.NO_EVICTION || !budget.isReached(clock.getAsLong()))) {
+        long now = clock.getAsLong();
+        if (key.max() == Envelope.Key.NO_EVICTION || (usage.weight() >= weightMax && !budget.isReached(now))) {
             Envelope.markGrowing(envelope);
         }
+        if (Envelope.needsResult(envelope) && supportsReceipts()) {
+            Envelope.markPinned(envelope);
+        }
+        if (usage.hasOldResult(now, key.windowMillis()) && budget.isExhausted(now) && shrinks(key)) {
+            Envelope.markShrinking(envelope);
+        }
+    }
+
+    /**
+     * Returns a SESSION envelope that makes old results shrink, or null if none should. All groups share the budget, so
+     * one without writes must make room too.
+     */
+    byte @Nullable [] shrinking() {
+        if (!budget.mayBeExhausted()) {
+            return null;
+        }
+        IdempotencyKeys.Usage usage = table.get().usage();
+        long now = clock.getAsLong();
+        if (Math.abs(now - shrunkAt) < SHRINKING_PAUSE_MILLIS
+                || !usage.hasOldResult(now, budget.window())
+                || !caughtUp.getAsBoolean()
+                || !budget.isExhausted(now)
+                || !supportsReceipts()) {
+            return null;
+        }
+        shrunkAt = now;
+        return Envelope.shrinking(Math.min(usage.weight() / SHRINKING_PART, SHRINKING_WEIGHT_MAX), budget.window());
     }
 }

@@ -92,6 +92,11 @@ public final class ProposalBatcher implements OpenBatch {
         }
     }
 
+    /** Adds a SESSION entry for which no caller waits. */
+    public void propose(byte[] envelope) {
+        propose(RemoteCall.NONE, EntryKind.SESSION, envelope);
+    }
+
     /**
      * Adds a write that another node forwarded to the next batch of proposals. Returns null on success, or an error
      * message if the write is malformed.

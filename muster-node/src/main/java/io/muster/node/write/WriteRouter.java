@@ -1,5 +1,6 @@
 package io.muster.node.write;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.CommandId;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
@@ -321,6 +322,7 @@ public final class WriteRouter {
             case SESSION_UNKNOWN -> sessionUnknown(call, now);
             case STALE -> stale(call, "is no longer kept", now);
             case KEY_CONFLICT -> conflict(call, now);
+            case ALREADY_APPLIED -> fail(call, new AlreadyAppliedException(call.id), now);
             case REJECTED -> fail(call, RefusalMapper.rejected(result.result(), call.id), now);
             case PAUSED, UNSUPPORTED -> refused(call, CommandCompatibility.skipped(result, call.id), now);
             case NOTHING -> lost(call, now);
@@ -380,7 +382,10 @@ public final class WriteRouter {
             }
             case Call.Reply.REFUSED -> refusedByLeader(call, reply, now);
             default -> {
-                if (RefusalCode.of(reply) == RefusalCode.SESSION_EXPIRED) {
+                RefusalCode code = RefusalCode.of(reply);
+                if (code == RefusalCode.ALREADY_APPLIED) {
+                    fail(call, new AlreadyAppliedException(call.id), now);
+                } else if (code == RefusalCode.SESSION_EXPIRED) {
                     stale(call, "is unavailable; the leader says: " + RefusalCode.message(reply), now);
                 } else {
                     lost(call, now);

@@ -43,6 +43,7 @@ class RefusalCodeTest {
             CHANGE_UNFINISHED | 19 | MUSTER-0601 UNFINISHED: node n4
             NOT_READY         | 20 | MUSTER-0103 not ready, HALTED: the leader stops
             FORWARDED_FULL    | 21 | MUSTER-0104 overloaded: the leader's queue of forwarded writes is full
+            ALREADY_APPLIED   | 22 | MUSTER-0107 already applied
             """)
     void aRefusalIsRecognizedByItsNumberOrElseByItsMessage(RefusalCode code, int number, String message) {
         assertEquals(number, code.reply(0, 1, Call.Reply.REFUSED, message).index());

@@ -3,6 +3,7 @@ package io.muster.node.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,12 +25,15 @@ import io.muster.spi.CommandHandler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class KeyBudgetTest {
     private static final int UNSET = Envelope.Key.NO_EVICTION;
-    private static final long WINDOW = 60_000;
+    private static final long MINUTE = 60_000;
+    private static final long WINDOW = MINUTE;
+    private static final long DAY = 24 * 60 * MINUTE;
 
     private final ReplicatedState state = new ReplicatedState("g", CommandHandler.NONE);
     private long now = 1000;
@@ -119,6 +123,95 @@ class KeyBudgetTest {
         small.apply(new Entry(small.applied() + 1, 1, EntryKind.COMMAND, Envelope.stamp(envelope, now)));
     }
 
+    /** Writes under a key with a window of a day, as a leader would. Returns false if the key is refused. */
+    private boolean admit(KeyAdmission admission, String key, Consumer<byte[]> mark) {
+        state.apply(new Entry(
+                state.applied() + 1, 1, EntryKind.SESSION, Envelope.stamp(Envelope.open(8, 2 * DAY, 0), now)));
+        CommandId id = new CommandId(8, state.applied());
+        byte[] envelope = Envelope.command(id, 0, new Envelope.Key(key, DAY, UNSET), new byte[1]);
+        mark.accept(envelope);
+        // A node gives a write a new id if its session has expired.
+        envelope = Envelope.rebound(envelope, id, 0);
+        if (admission.refusal(null, Payload.wrap(envelope)) != null) {
+            return false;
+        }
+        admission.mark(envelope);
+        state.apply(new Entry(state.applied() + 1, 1, EntryKind.COMMAND, Envelope.stamp(envelope, now)));
+        return true;
+    }
+
+    /** Writes new keys at a fixed distance until one is refused, and returns their number. */
+    private int admitAll(KeyAdmission admission, int max, long pause, Consumer<byte[]> mark) {
+        int count = 0;
+        while (count < max && admit(admission, "key " + state.applied(), mark)) {
+            count++;
+            now += pause;
+        }
+        return count;
+    }
+
+    private KeyAdmission upgraded(KeyBudget budget) {
+        now += WINDOW;
+        return admission(budget, Long.MAX_VALUE).upgradedWhen(() -> true);
+    }
+
+    @Test
+    void aNewKeyIsRefusedOnlyWhileTheResultsOfTenMinutesFillTheLimit() {
+        KeyAdmission admission = upgraded(new KeyBudget(20_000, 0));
+        int first = admitAll(admission, 1000, 200, unmarked -> {});
+        assertTrue(first < 1000);
+        assertEquals(0, state.keys().usage().receipts());
+        MusterException refusal = admission.refusal(null, write("new", UNSET));
+        assertEquals(600 - first / 5.0, refusal.retryAfter().orElseThrow().toSeconds(), 2);
+
+        now += 10 * MINUTE;
+        assertEquals(first / 2, admitAll(admission, first / 2, 200, unmarked -> {}));
+        assertTrue(state.keys().bytes() < 21_000);
+    }
+
+    @Test
+    void receiptsExceedOnlyTheDefaultLimit() {
+        assertEquals(1500, admitAll(upgraded(new KeyBudget(8000, 1)), 1500, MINUTE / 2, unmarked -> {}));
+        assertTrue(state.keys().bytes() > 12_000);
+        assertEquals(0, admitAll(upgraded(new KeyBudget(8000, 0)), 1, 0, unmarked -> {}));
+    }
+
+    @Test
+    void nothingShrinksOrIsPinnedBesideAnOlderMember() {
+        now += WINDOW;
+        KeyBudget budget = new KeyBudget(8000, 0);
+        KeyAdmission mixed = admission(budget, Long.MAX_VALUE);
+        assertTrue(admit(mixed, "job", Envelope::markAccepted));
+        assertTrue(admitAll(mixed, 500, MINUTE, unmarked -> {}) < 500);
+        assertNull(mixed.shrinking());
+        assertFalse(state.keys().supportsReceipts());
+
+        assertNotNull(upgraded(budget).shrinking());
+        assertTrue(admit(upgraded(budget), "upgraded", unmarked -> {}));
+        // The log now shows that all members support receipts, although this leader has not met them all.
+        assertEquals(50, admitAll(mixed, 50, MINUTE, unmarked -> {}));
+    }
+
+    @Test
+    void theKeysOfAcceptedWorkAndOfTheOutboxNeverShrink() {
+        KeyAdmission admission = upgraded(new KeyBudget(8000, 0));
+        assertTrue(admit(admission, "row", Envelope::markOwnKey));
+        assertTrue(admitAll(admission, 500, MINUTE, Envelope::markAccepted) < 500);
+        assertEquals(0, state.keys().usage().receipts());
+    }
+
+    @Test
+    void oneLargeStepOfTheWeightEvictsNoKey() {
+        ReplicatedState small =
+                new ReplicatedState("g", CommandHandler.NONE, new ApplyLimits(10, 10, 1 << 20, 1 << 20, 800));
+        small.apply(new Entry(1, 1, EntryKind.SESSION, Envelope.stamp(Envelope.open(7, WINDOW, 0), now)));
+        KeyAdmission admission =
+                new KeyAdmission(small::keys, new KeyBudget(Long.MAX_VALUE, 0), 700, () -> now, () -> true);
+        apply(small, admission, "a", UNSET);
+        apply(small, admission, "b".repeat(250), UNSET);
+        assertEquals(2, small.keys().usage().keys());
+    }
+
     @Test
     void aTableGrowsBeyondItsWeight() {
         ReplicatedState small =
@@ -135,7 +228,7 @@ class KeyBudgetTest {
         }
         assertEquals(8, small.keys().usage().keys());
 
-        // A leader that has not applied its log yet marks nothing.
+        // A leader that has not applied its log yet does not know the weight.
         apply(small, admission(new KeyBudget(Long.MAX_VALUE, 0), Long.MAX_VALUE), "c", UNSET);
         assertEquals(9, small.keys().usage().keys());
         apply(small, admission, "d", 9);

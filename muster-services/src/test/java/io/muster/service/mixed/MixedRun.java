@@ -109,6 +109,7 @@ final class MixedRun {
                     case BlockedWorkload first -> "blockedWorkIsListed";
                     case ChainWorkload first -> "chainsOfWorkFinish";
                     case MovedJobWorkload first -> "theLastMoveOfAJobCounts";
+                    case ReceiptWorkload first -> "oldResultsShrink";
                     case HeapWorkload first -> "differentHeapsStayEqual";
                     default -> "allServicesKeepTheirPromises";
                 };

@@ -119,6 +119,16 @@ class MixedRunTest {
 
     @Test
     @Tag("deep")
+    void oldResultsShrinkUnderFaults() {
+        Tally tally = new Tally();
+        for (long seed : SeedRange.of(2, 8).toArray()) {
+            MixedRun.run(seed, List.of(new ReceiptWorkload(tally), new TopicWorkload(tally)), tally);
+        }
+        assertTrue(!SEEDS.fixed() || tally.missing().stream().noneMatch(outcome -> outcome.startsWith("keys")));
+    }
+
+    @Test
+    @Tag("deep")
     void chainsOfWorkFinishUnderFaults() {
         Tally tally = new Tally();
         for (long seed : SeedRange.of(2, 8).toArray()) {

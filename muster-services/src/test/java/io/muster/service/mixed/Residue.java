@@ -49,7 +49,7 @@ final class Residue {
     private static List<String> sessionsAndKeys(Group group, Instant since) {
         ReplicatedState state = (ReplicatedState) field(field(group, "state"), "state");
         List<String> found = new ArrayList<>();
-        int keys = state.keys().usage().keys();
+        long keys = state.keys().usage().keys() + state.keys().usage().receipts();
         if (keys > 0) {
             found.add(keys + " idempotency keys");
         }

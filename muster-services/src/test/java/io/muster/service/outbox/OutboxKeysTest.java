@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.OverloadedException;
 import io.muster.service.Services;
 import io.muster.service.job.JobOptions;
@@ -13,6 +14,7 @@ import io.muster.service.workflow.StartOptions.IfClosed;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -124,6 +126,62 @@ class OutboxKeysTest extends OutboxFixture {
     private void jump(Duration time) {
         cluster.sim().jump(time);
         pass(5);
+    }
+
+    @Test
+    void rowsThatComeBackAfterTheShrinkingTakeEffectOnce() throws SQLException {
+        properties.put("muster.idempotency.max-bytes", "8KiB");
+        open();
+        ConnectionOutbox writer = writer();
+        writeEveryKind(writer, "x");
+        writer.enqueue(mail(), "deleted", "deleted", StartOptions.DEFAULT);
+        execute("create table backup as select * from muster_outbox");
+        pass(75);
+        mail().handle("deleted").delete();
+        pass(1);
+        long own = keys().getFirst();
+        int users = fillKeys();
+
+        // The shard gets no write, and must still make room for the other groups.
+        jump(Duration.ofMinutes(10));
+        pass(5);
+        assertThrows(AlreadyAppliedException.class, () -> inbox().key("k0").tell(it -> it.add("user")));
+        long receipts = metric("muster_idempotency_receipts{group=\"muster-shard-0\"}");
+        assertEquals(own + users, keys().getFirst() + receipts);
+        assertTrue(metric("muster_idempotency_used_bytes") < 8 << 10);
+        // The rows' keys are the oldest, so shrinking has visited them.
+        assertEquals(receipts, IntStream.range(0, users).filter(this::hasShrunk).count());
+
+        execute("insert into muster_outbox select * from backup");
+        pass(15);
+        assertEquals(List.of("deleted", "x"), mails.stream().sorted().toList());
+        assertEquals(List.of("x"), told.stream().filter("x"::equals).toList());
+        assertEquals(List.of("x"), published("t"));
+        assertEquals(List.of(1, 1), List.of(rows(), dead().size()));
+        assertTrue(dead().toString().contains("MUSTER-0925"), dead()::toString);
+    }
+
+    /** Tells under the keys k0, k1 and so on until one is refused, and returns their number. */
+    private int fillKeys() {
+        for (int count = 0; count < 1000; count++) {
+            try {
+                inbox().key("k" + count).tell(it -> it.add("user"));
+                pass(0.05);
+            } catch (OverloadedException full) {
+                assertTrue(full.retryAfter().orElseThrow().toMinutes() <= 10, full::getMessage);
+                return count;
+            }
+        }
+        throw new AssertionError("no key was refused");
+    }
+
+    private boolean hasShrunk(int key) {
+        try {
+            inbox().key("k" + key).tell(it -> it.add("user"));
+            return false;
+        } catch (AlreadyAppliedException e) {
+            return true;
+        }
     }
 
     @Test

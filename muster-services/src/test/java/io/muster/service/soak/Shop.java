@@ -1,5 +1,6 @@
 package io.muster.service.soak;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.ApplyContext;
 import io.muster.MusterNode;
 import io.muster.StateMachine;
@@ -185,7 +186,7 @@ final class Shop {
     /** Returns whether the cluster still has what it has promised for a call with a key, an offset or an entry. */
     boolean keeps(Kind kind, int number, long receipt) {
         return switch (kind) {
-            case KEYED_WRITE, KEYED_CALL -> call(kind, number) == receipt;
+            case KEYED_WRITE, KEYED_CALL -> keepsKey(kind, number, receipt);
             case KEYED_JOB ->
                 hasEnded(services.jobs().of(Mailer::send).handle(key(number)), WorkflowState.COMPLETED, receipt);
             case FAILURE ->
@@ -195,6 +196,14 @@ final class Shop {
             case MAP_ENTRY -> text(number, size).equals(map().get(number));
             case JOB, WRITE, CONSUMED_MESSAGE -> throw new IllegalArgumentException(kind + " leaves only history");
         };
+    }
+
+    private boolean keepsKey(Kind kind, int number, long receipt) {
+        try {
+            return call(kind, number) == receipt;
+        } catch (AlreadyAppliedException shrunk) {
+            return true;
+        }
     }
 
     private static boolean hasEnded(WorkflowHandle<?> handle, WorkflowState state, long receipt) {

@@ -1,5 +1,6 @@
 package io.muster.service.outbox.internal;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.CommandRejectedException;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
@@ -7,6 +8,7 @@ import io.muster.Outcome;
 import io.muster.ServiceException;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codes.ServiceCodes;
+import io.muster.scope.OwnKeys;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.workflow.internal.Starts;
 import io.muster.service.workflow.internal.WorkflowClient;
@@ -59,8 +61,12 @@ final class Sender {
 
     Result send(Row row) {
         try {
-            return apply(
-                    Objects.requireNonNull(RowAction.CODEC.decode(row.payload().array())), row);
+            RowAction action =
+                    Objects.requireNonNull(RowAction.CODEC.decode(row.payload().array()));
+            return OwnKeys.use(() -> apply(action, row));
+        } catch (AlreadyAppliedException e) {
+            // A key can have shrunk if an older version or the application itself has stored it.
+            return Result.DONE;
         } catch (MalformedValueException e) {
             return new Result(
                     Verdict.REFUSED,

@@ -73,6 +73,10 @@ class BudgetForecastTest {
     }
 
     private static List<Integer> keyWarnings(Map<String, String> keys, long budget) {
+        return keyWarnings(keys, budget, "own");
+    }
+
+    private static List<Integer> keyWarnings(Map<String, String> keys, long budget, String kind) {
         MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();
         return warnings(0, 600, minute -> {
             SortedMap<String, Long> metrics = new TreeMap<>(Map.of(
@@ -80,8 +84,16 @@ class BudgetForecastTest {
                     "muster_idempotency_bytes{group=\"g\"}", 100_000L * minute,
                     "muster_idempotency_used_bytes", 100_000L * minute,
                     "muster_idempotency_budget_bytes", budget));
+            metrics.put("muster_idempotency_protected_bytes{kind=\"" + kind + "\"}", 100_000L * minute);
             return KeyBudgets.of(config, metrics);
         });
+    }
+
+    @Test
+    void receiptsAreReportedOnlyUnderALimitThatIsSet() {
+        assertEquals(List.of(), keyWarnings(Map.of(), 70_000_000, "receipts"));
+        Map<String, String> limit = Map.of("muster.idempotency.max-bytes", "70000000");
+        assertEquals(700 - 360, keyWarnings(limit, 70_000_000, "receipts").getFirst(), 1);
     }
 
     @Test

@@ -1,0 +1,28 @@
+package io.muster.scope;
+
+import java.util.function.Supplier;
+
+/**
+ * Marks the threads that write under Muster's own idempotency keys. Such keys keep their results for their whole
+ * window, like those of {@link AcceptedWork}, but their writes may exceed no limit.
+ */
+public final class OwnKeys {
+    private static final ThreadLocal<Boolean> MARKED = new ThreadLocal<>();
+
+    private OwnKeys() {}
+
+    /** Runs an action with this thread marked, and returns its result. Calls must not be nested. */
+    public static <T> T use(Supplier<T> action) {
+        MARKED.set(true);
+        try {
+            return action.get();
+        } finally {
+            MARKED.remove();
+        }
+    }
+
+    /** Returns whether this thread is marked. */
+    public static boolean areUsed() {
+        return MARKED.get() != null;
+    }
+}
