@@ -412,7 +412,11 @@ public final class ConfigReader {
             beans.put(ClusterKeys.ROLE.name(), "client");
         }
         // Setting these keys to their default has a meaning, which their components cannot show.
-        for (ConfigKey<?> key : List.of(RuntimeKeys.IDEMPOTENCY_MAX, ClusterKeys.CLUSTER_NAME)) {
+        for (ConfigKey<?> key : List.of(
+                RuntimeKeys.IDEMPOTENCY_MAX,
+                ClusterKeys.CLUSTER_NAME,
+                StorageKeys.SNAPSHOT_ENTRIES,
+                StorageKeys.SNAPSHOT_BYTES)) {
             if (values.explicit(key) != null
                     && canonical(key).equals(ConfigText.canonicalDefault(key.definition(), preset))) {
                 beans.put(key.name(), canonical(key));

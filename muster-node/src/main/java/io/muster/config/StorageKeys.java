@@ -4,23 +4,29 @@ import io.muster.MusterConfig;
 import io.muster.spi.ConfigKey;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The configuration keys for the data directory, the log, snapshots and backup files. */
 public final class StorageKeys {
     static final KeyDeclarations KEYS = new KeyDeclarations();
+    private static final long SNAPSHOT_ENTRIES_DEFAULT = 100_000;
+    private static final long SNAPSHOT_MEBIBYTES_DEFAULT = 256;
 
     public static final ConfigKey<Long> SNAPSHOT_ENTRIES = KEYS.integer("muster.snapshot.entries", 1, Integer.MAX_VALUE)
             .component(config -> config.snapshots().entries())
-            .byDefault("100000")
+            .byDefault(String.valueOf(SNAPSHOT_ENTRIES_DEFAULT))
             .describe("Takes a snapshot after this many entries, or earlier if one of the next three keys triggers"
-                    + " one.");
+                    + " one. If it is not set, a large state can"
+                    + " [wait longer](capacity.md#snapshots-of-large-states).");
 
     public static final ConfigKey<Long> SNAPSHOT_BYTES = KEYS.size("muster.snapshot.bytes", "64KiB", "1TiB")
             .component(config -> config.snapshots().bytes())
-            .byDefault("256MiB")
-            .describe("Takes a snapshot after this many bytes of entries.");
+            .byDefault(SNAPSHOT_MEBIBYTES_DEFAULT + "MiB")
+            .describe("Takes a snapshot after this many bytes of entries. If it is not set, a large state can"
+                    + " [wait longer](capacity.md#snapshots-of-large-states).");
 
     public static final ConfigKey<Integer> SNAPSHOT_LOG_RATIO = KEYS.integer("muster.snapshot.log-ratio", 1, 1000)
             .component(config -> config.snapshots().logRatio())
@@ -116,4 +122,18 @@ public final class StorageKeys {
                     + " restore only.");
 
     private StorageKeys() {}
+
+    /** Returns those of {@link #SNAPSHOT_ENTRIES} and {@link #SNAPSHOT_BYTES} that the application has set. */
+    public static Set<ConfigKey<?>> explicitThresholds(MusterConfig config) {
+        Set<ConfigKey<?>> set = new HashSet<>();
+        if (config.snapshots().entries() != SNAPSHOT_ENTRIES_DEFAULT
+                || config.beans().containsKey(SNAPSHOT_ENTRIES.name())) {
+            set.add(SNAPSHOT_ENTRIES);
+        }
+        if (config.snapshots().bytes() != SNAPSHOT_MEBIBYTES_DEFAULT << 20
+                || config.beans().containsKey(SNAPSHOT_BYTES.name())) {
+            set.add(SNAPSHOT_BYTES);
+        }
+        return set;
+    }
 }

@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import io.muster.MusterConfig;
+import io.muster.config.StorageKeys;
 import io.muster.log.LogStore;
 import io.muster.node.admin.Administrator;
 import io.muster.node.admin.MembershipRequests;
@@ -342,6 +343,7 @@ final class NodeWiring {
                     () -> log.stats().bytes(),
                     applyProgress);
             scheduler.identify(NodeKey.of(config.node().id()));
+            scheduler.holdTo(StorageKeys.explicitThresholds(config));
             return new Applier(
                     inbox.events(),
                     shared.metrics,

@@ -282,7 +282,8 @@ public final class Applier implements Duty {
         List<Entry> fresh = covered == 0 ? task.entries : task.entries.subList(covered, task.entries.size());
         long began = applyProgress.now();
         Applied[] results = applyAndObserve(task.state, fresh);
-        metrics.telemetry().apply().record(applyProgress.now() - began);
+        long nanos = applyProgress.now() - began;
+        metrics.telemetry().apply().record(nanos);
         metrics.applied(results.length);
         // A witness passes all entries, and has no results.
         int done = task.state.isWitness() ? task.entries.size() : covered + results.length;
@@ -307,6 +308,7 @@ public final class Applier implements Duty {
             loop.offer(new LoopEvent.CommitAwaited(task.group));
         }
         if (done > covered) {
+            snapshots.spent(task, nanos, now);
             snapshots.applied(done == task.entries.size() ? task : task.slice(0, done), now);
         }
         return done;

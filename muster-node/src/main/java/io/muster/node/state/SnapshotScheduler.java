@@ -2,6 +2,7 @@ package io.muster.node.state;
 
 import io.muster.MusterConfig;
 import io.muster.codec.StateFindings;
+import io.muster.config.StorageKeys;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Mailbox;
 import io.muster.log.NoSpaceException;
@@ -16,11 +17,14 @@ import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.snapshot.SnapshotWriter;
+import io.muster.spi.ConfigKey;
 import io.muster.spi.StateWriter;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A snapshot is due after a number of entries, a number of bytes, a multiple of the last snapshot's size, or an
  * interval. It is also due when all groups together have written much, because an idle group would otherwise pin the
- * shared log. The log keeps at most the entries since the previous snapshot for followers, and an idle group releases
+ * shared log. A large state postpones the default thresholds, because a fixed spacing would make the bytes written
+ * quadratic. The log keeps at most the entries since the previous snapshot for followers, and an idle group releases
  * those too.
  *
  * <p>A witness writes snapshots without state and can help peers only with its log. It therefore ignores the size rule
@@ -61,6 +66,12 @@ public final class SnapshotScheduler {
      */
     private static final int OTHERS = 4;
 
+    /**
+     * The time spent on a group's entries up to which its snapshot may be postponed. A replay also reads the log, and
+     * should take less than ten seconds.
+     */
+    private static final long REPLAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
+
     /** The log growth after which a group with a small state takes a snapshot, however large the other groups are. */
     private static final long CHEAP_LOG_BYTES = 128L << 20;
 
@@ -77,6 +88,7 @@ public final class SnapshotScheduler {
 
         private long entries;
         private long bytes;
+        private long applyNanos;
         private long since;
         private long startedAt;
         private boolean forced;
@@ -102,6 +114,7 @@ public final class SnapshotScheduler {
             entries = 0;
             idle.onSaved();
             bytes = 0;
+            applyNanos = 0;
             forced = false;
             since = now;
             startedAt = now;
@@ -126,6 +139,7 @@ public final class SnapshotScheduler {
 
     private final SnapshotStore store;
     private long self;
+    private Set<ConfigKey<?>> explicit = Set.of();
     private final MusterConfig.Snapshots config;
     private final Mailbox<SnapshotTask> snapshotWorker;
     private final Mailbox<LoopEvent> loop;
@@ -177,6 +191,11 @@ public final class SnapshotScheduler {
         self = key;
     }
 
+    /** Names the thresholds that are set, and thus never postponed. Call it before the applier starts. */
+    public void holdTo(Set<ConfigKey<?>> keys) {
+        explicit = keys;
+    }
+
     /** Returns the configured time between periodic snapshots of a group, in nanoseconds. */
     long intervalNanos() {
         return config.interval().toNanos();
@@ -190,6 +209,11 @@ public final class SnapshotScheduler {
             groups.put(group, known);
         }
         return known;
+    }
+
+    /** Adds to the time that a replay of the group's entries since its last snapshot would take. */
+    void spent(ApplyTask.Entries task, long nanos, long now) {
+        of(task.group, task.state, now).applyNanos += nanos;
     }
 
     /**
@@ -218,18 +242,17 @@ public final class SnapshotScheduler {
         if (due.forced && due.entries > 0) {
             return true;
         }
-        // A large shard waits until its new entries reach half of its size. A shard grows with its closed workflows, so
-        // a fixed spacing would make the total bytes written quadratic.
-        if (due.progress.size > RATIO_BYTES_MIN
-                && due.bytes < due.progress.size / 2
-                && due.state.group().startsWith("muster-shard-")) {
-            return false;
-        }
-        double share = due.phase.share(due.progress.size);
-        boolean outgrown = due.bytes >= share * Math.max(RATIO_BYTES_MIN, config.logRatio() * due.progress.size);
-        return due.bytes >= share * config.bytes()
-                || (outgrown && !due.state.isWitness())
-                || due.entries >= share * config.entries();
+        long size = due.progress.size;
+        double share = due.phase.share(size);
+        boolean postponed =
+                size > RATIO_BYTES_MIN && due.bytes < share * size / 2 && due.applyNanos < share * REPLAY_NANOS_MAX;
+        // A ratio is at least 1, so its threshold is never reached while the others are postponed.
+        boolean outgrown = due.bytes >= share * Math.max(RATIO_BYTES_MIN, config.logRatio() * size);
+        return (outgrown && !due.state.isWitness())
+                || (due.bytes >= share * config.bytes()
+                        && (!postponed || explicit.contains(StorageKeys.SNAPSHOT_BYTES)))
+                || (due.entries >= share * config.entries()
+                        && (!postponed || explicit.contains(StorageKeys.SNAPSHOT_ENTRIES)));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.muster.node.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.MusterConfig;
+import io.muster.config.StorageKeys;
 import io.muster.duty.Mailbox;
 import io.muster.duty.WakeSignal;
 import io.muster.log.MemoryDevice;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -135,19 +137,63 @@ class SnapshotSchedulerTest {
         assertEquals(1, tasks().size());
     }
 
-    @Test
-    void largeShardDelaysItsSnapshotUntilTheLogGrowsByHalfTheLastSnapshotSize() {
-        GroupStateMachine shard = new GroupStateMachine("muster-shard-0", new Journal());
-        write(shard, 1_000);
+    /** Takes a snapshot of 20 MiB, and applies twice the configured number of entries. */
+    private void writeToALargeState() {
+        write(1_000);
         SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).progress;
         due.size = 20 * BYTES;
         due.end();
-        write(shard, 2_000);
-        assertEquals(List.of(), tasks());
+        write(2_000);
+    }
 
-        Entry entry = new Entry(shard.applied() + 1, 1, EntryKind.NOOP, Payload.EMPTY);
-        int count = (int) (10 * BYTES / Entry.bytes(List.of(entry)));
-        scheduler.applied(new ApplyTask.Entries(1, shard, Collections.nCopies(count, entry), new Waiter[count]), now);
+    private void log(long bytes) {
+        Entry entry = new Entry(state.applied() + 1, 1, EntryKind.NOOP, Payload.EMPTY);
+        int count = (int) (bytes / Entry.bytes(List.of(entry)));
+        scheduler.applied(new ApplyTask.Entries(1, state, Collections.nCopies(count, entry), new Waiter[count]), now);
+    }
+
+    @Test
+    void aLargeStateWaitsUntilTheLogGrowsByHalfOfItsSize() {
+        writeToALargeState();
+        log(9 * BYTES);
+        assertEquals(List.of(), tasks());
+        log(BYTES);
+        assertEquals(1, tasks().size());
+    }
+
+    @Test
+    void aLargeStateWaitsOnlyWhileItsReplayIsShort() {
+        writeToALargeState();
+        ApplyTask.Entries none = new ApplyTask.Entries(1, state, List.of(), new Waiter[0]);
+        scheduler.spent(none, Duration.ofSeconds(7).toNanos(), now);
+        write(1);
+        assertEquals(List.of(), tasks());
+        scheduler.spent(none, Duration.ofSeconds(1).toNanos(), now);
+        write(1);
+        ((SnapshotTask.Finish) tasks().getFirst()).progress.end();
+        write(2_000);
+        assertEquals(List.of(), tasks());
+    }
+
+    private void set(String key, String value) {
+        Map<String, String> keys = Map.of(key, value);
+        scheduler.holdTo(StorageKeys.explicitThresholds(
+                MusterConfig.read(keys::get, keys.keySet()).orThrow()));
+    }
+
+    @Test
+    void aNumberOfEntriesThatIsSetHoldsEvenAtItsDefault() {
+        set("muster.snapshot.entries", "100000");
+        writeToALargeState();
+        assertEquals(1, tasks().size());
+    }
+
+    @Test
+    void aNumberOfBytesThatIsSetHolds() {
+        set("muster.snapshot.bytes", "1MiB");
+        writeToALargeState();
+        assertEquals(List.of(), tasks());
+        log(BYTES);
         assertEquals(1, tasks().size());
     }
 
