@@ -332,6 +332,7 @@
     <allow pkg="io.muster.options"/>
     <allow class="io.muster.apply.IdempotencyKeys"/>
     <allow class="io.muster.apply.KeySizes"/>
+    <allow class="io.muster.apply.RefusingHandler"/>
     <allow class="io.muster.apply.ReleasedKeys"/>
     <allow class="io.muster.apply.NodeClock"/>
     <allow class="io.muster.apply.LeadingHandler"/>

@@ -6,7 +6,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.function.LongSupplier;
+import java.nio.LongBuffer;
+import java.util.Arrays;
+import java.util.function.LongConsumer;
 
 /**
  * An immutable, ascending sequence of evenly distributed 64-bit hashes. A long run stores only six bytes of each hash,
@@ -21,7 +23,7 @@ final class HashRun {
     private static final int OVERHEAD = 64;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    static final HashRun EMPTY = new HashRun(0, () -> 0);
+    static final HashRun EMPTY = new HashRun(new long[0]);
 
     private final int size;
     private final int prefixBits;
@@ -31,22 +33,18 @@ final class HashRun {
     /** The hashes without their prefixes, padded so that the last can be read as a long. */
     private final byte[] suffixes;
 
-    private HashRun(int size, LongSupplier ascending) {
+    /** Sorts the given array, which takes linear time if it consists of a few ascending parts. */
+    private HashRun(long[] hashes) {
+        Arrays.sort(hashes);
+        this.size = hashes.length;
         int prefixBytes = size >= WIDE_INDEX_FROM ? 2 : size >= INDEX_FROM ? 1 : 0;
-        this.size = size;
         this.prefixBits = prefixBytes * Byte.SIZE;
         this.width = Long.BYTES - prefixBytes;
         this.starts = new int[(1 << prefixBits) + 1];
         this.suffixes = new byte[size * width + prefixBytes];
-        long previous = Long.MIN_VALUE;
         for (int i = 0; i < size; i++) {
-            long hash = ascending.getAsLong();
-            if (hash < previous) {
-                throw new IllegalStateException("the receipts of a block are not sorted");
-            }
-            previous = hash;
-            LONG.set(suffixes, i * width, hash << prefixBits);
-            starts[prefixOf(hash) + 1]++;
+            LONG.set(suffixes, i * width, hashes[i] << prefixBits);
+            starts[prefixOf(hashes[i]) + 1]++;
         }
         for (int i = 1; i < starts.length; i++) {
             starts[i] += starts[i - 1];
@@ -55,15 +53,11 @@ final class HashRun {
 
     /** Reads {@code size} hashes that {@link #write} has written. */
     static HashRun read(Unpacker in, int size) {
-        return new HashRun(size, new LongSupplier() {
-            private ByteBuffer chunk = ByteBuffer.allocate(0);
-
-            @Override
-            public long getAsLong() {
-                chunk = chunk.hasRemaining() ? chunk : ByteBuffer.wrap(in.binary());
-                return chunk.getLong();
-            }
-        });
+        LongBuffer hashes = LongBuffer.allocate(size);
+        for (int left = size; left > 0; left -= CHUNK) {
+            hashes.put(ByteBuffer.wrap(in.binary()).asLongBuffer());
+        }
+        return new HashRun(hashes.array());
     }
 
     /** Skips {@code size} hashes that {@link #write} has written. */
@@ -75,13 +69,13 @@ final class HashRun {
 
     /** Writes the whole hashes, so that the format does not depend on the layout in the heap. */
     void write(Packer out) {
-        LongSupplier hashes = hashes();
         ByteBuffer chunk = ByteBuffer.allocate(Math.min(size, CHUNK) * Long.BYTES);
-        for (int left = size; left > 0; left -= CHUNK) {
-            chunk.clear();
-            for (int i = Math.min(left, CHUNK); i > 0; i--) {
-                chunk.putLong(hashes.getAsLong());
+        forEach(hash -> {
+            if (!chunk.putLong(hash).hasRemaining()) {
+                out.binary(chunk.clear().array());
             }
+        });
+        if (chunk.position() > 0) {
             out.binary(chunk.array(), 0, chunk.position());
         }
     }
@@ -115,42 +109,20 @@ final class HashRun {
 
     /** Returns a run that also has the first {@code count} elements of an ascending array. */
     HashRun with(long[] more, int count) {
-        LongSupplier own = hashes();
-        return count == 0
-                ? this
-                : new HashRun(size + count, new LongSupplier() {
-                    private long next = own.getAsLong();
-                    private int taken;
-
-                    @Override
-                    public long getAsLong() {
-                        if (taken < count && more[taken] <= next) {
-                            return more[taken++];
-                        }
-                        long hash = next;
-                        next = own.getAsLong();
-                        return hash;
-                    }
-                });
+        if (count == 0) {
+            return this;
+        }
+        LongBuffer all = LongBuffer.allocate(size + count).put(more, 0, count);
+        forEach(all::put);
+        return new HashRun(all.array());
     }
 
-    /** Returns the hashes in ascending order, and after the last one {@link Long#MAX_VALUE}. */
-    private LongSupplier hashes() {
-        return new LongSupplier() {
-            private int prefix;
-            private int position;
-
-            @Override
-            public long getAsLong() {
-                if (position == size) {
-                    return Long.MAX_VALUE;
-                }
-                while (starts[prefix + 1] == position) {
-                    prefix++;
-                }
-                return get(prefix, position++);
+    private void forEach(LongConsumer action) {
+        for (int prefix = 0; prefix + 1 < starts.length; prefix++) {
+            for (int position = starts[prefix]; position < starts[prefix + 1]; position++) {
+                action.accept(get(prefix, position));
             }
-        };
+        }
     }
 
     /** Returns the leading bits of a hash. Inverting the sign bit makes the prefixes ascend with the hashes. */

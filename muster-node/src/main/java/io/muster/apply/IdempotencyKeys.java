@@ -2,6 +2,7 @@ package io.muster.apply;
 
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.spi.CommandHandler;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -33,6 +34,7 @@ public final class IdempotencyKeys {
     private static final byte[] NO_RESULT = new byte[0];
 
     private final long weightMax;
+    private final CommandHandler handler;
     private volatile KeyRows rows = new KeyRows(0);
     private KeyReceipts receipts = new KeyReceipts();
     private KeyReceipts.Size ofReceipts = receipts.sizeAt(Long.MIN_VALUE);
@@ -97,11 +99,12 @@ public final class IdempotencyKeys {
         }
     }
 
-    IdempotencyKeys(ApplyLimits limits) {
-        this(limits.keyBytes());
+    IdempotencyKeys(ApplyLimits limits, CommandHandler handler) {
+        this(limits.keyBytes(), handler);
     }
 
-    private IdempotencyKeys(long weightMax) {
+    private IdempotencyKeys(long weightMax, CommandHandler handler) {
+        this.handler = handler;
         this.weightMax = weightMax;
     }
 
@@ -239,10 +242,13 @@ public final class IdempotencyKeys {
         return Arrays.equals(row.hash(), hash) ? row.stored() : new Stored(Applied.Kind.KEY_CONFLICT, index, NO_RESULT);
     }
 
-    /** Returns the stored result for a key, whatever its command was, or null if the key is unused. */
+    /** Like {@link #answer}, whatever the command of the key was. */
     synchronized @Nullable Stored result(String key, long now) {
         KeyPages.Row row = rows.find(key);
-        return row == null || row.expiresAt() <= now ? null : row.stored();
+        if (row == null || row.expiresAt() <= now) {
+            return hasReceipt(key, now) ? new Stored(Applied.Kind.ALREADY_APPLIED, 0, NO_RESULT) : null;
+        }
+        return row.stored();
     }
 
     synchronized void keep(Envelope.Key key, byte[] hash, Stored stored, long now, boolean grows, boolean pinned) {
@@ -272,14 +278,21 @@ public final class IdempotencyKeys {
                 row != null && done < wanted && isOld(row.expiresAt(), now, window);
                 row = rows.next()) {
             done += weight(row);
-            if (rows.visit()) {
-                subtract(row);
-                if (row.expiresAt() > now) {
-                    receipts.add(row, Math.max(window, row.expiresAt() - now), index);
-                }
+            if (visit(row) && row.expiresAt() > now) {
+                receipts.add(row, Math.max(window, row.expiresAt() - now), index);
             }
         }
         publishReceipts();
+    }
+
+    /** Removes the next row and returns true, or sets it aside if it must keep its result. */
+    private boolean visit(KeyPages.Row next) {
+        boolean stays = !next.mayShrink()
+                || (handler instanceof RefusingHandler source
+                        && source.isRefusal(next.stored().result()));
+        rows.visit(stays);
+        subtract(stays ? null : next);
+        return !stays;
     }
 
     private void add(KeyPages.Row row) {
@@ -398,6 +411,7 @@ public final class IdempotencyKeys {
         supportsReceipts = true;
         rows.resumeAfter(in.integer());
         receipts = KeyReceipts.read(in, cut);
+        publishReceipts();
     }
 
     /** Returns a table that omits the keys up to a log index. The cost depends only on the number of later keys. */
@@ -408,7 +422,7 @@ public final class IdempotencyKeys {
         if (!hasOldRows && laterReceipts.omittedUpTo() == 0) {
             return this;
         }
-        IdempotencyKeys recent = new IdempotencyKeys(weightMax);
+        IdempotencyKeys recent = new IdempotencyKeys(weightMax, handler);
         recent.supportsReceipts = supportsReceipts;
         recent.receipts = laterReceipts;
         recent.rows.resumeAfter(rows.visited());
@@ -464,7 +478,7 @@ public final class IdempotencyKeys {
             extend(old.firstExpiry() - oldest.expiresAt());
         }
         for (KeyPages.Row row = rows.next(); row != null && row.index() <= recent.rows.visited(); row = rows.next()) {
-            subtract(rows.visit() ? row : null);
+            visit(row);
         }
         rows.resumeAfter(recent.rows.visited());
         recent.rows.forEachFrom(0, later -> {
@@ -494,6 +508,6 @@ public final class IdempotencyKeys {
             }
         }
         omitted = omitted == null && receipts.omittedUpTo() > 0 ? OmittedKeys.NONE : omitted;
-        publishReceipts();
+        publish();
     }
 }

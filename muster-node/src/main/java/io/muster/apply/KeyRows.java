@@ -14,6 +14,7 @@ final class KeyRows {
 
     private final KeyPages rest = new KeyPages();
     private long visited;
+    /** How many of the other rows may shrink, unless they turn out to be refusals. */
     private int shrinkable;
 
     KeyRows(long visited) {
@@ -30,16 +31,18 @@ final class KeyRows {
         return rest.first();
     }
 
-    /** Visits {@link #next}, which must exist, and returns whether it was removed because it may shrink. */
-    boolean visit() {
-        KeyPages.Row row = rest.removeFirst();
+    /** Removes {@link #next}, which must exist, or sets it aside if it {@code stays}. */
+    void visit(boolean stays) {
+        KeyPages.Row row = uncount(rest.removeFirst());
         visited = row.index();
-        if (row.mayShrink()) {
-            shrinkable--;
-            return true;
+        if (stays) {
+            aside.add(row);
         }
-        aside.add(row);
-        return false;
+    }
+
+    private KeyPages.Row uncount(KeyPages.Row row) {
+        shrinkable -= row.mayShrink() ? 1 : 0;
+        return row;
     }
 
     /** Records that the rows up to an index have been visited. No such row may be left for {@link #next}. */
@@ -108,20 +111,17 @@ final class KeyRows {
     /** Adds the newest row. Its key must be absent. */
     void add(KeyPages.Row row) {
         (row.index() <= visited ? aside : rest).add(row);
-        shrinkable += row.mayShrink() ? 1 : 0;
+        shrinkable += row.index() > visited && row.mayShrink() ? 1 : 0;
     }
 
     /** Removes the oldest row, which must exist. */
     KeyPages.Row removeFirst() {
-        KeyPages.Row row = (aside.size() > 0 ? aside : rest).removeFirst();
-        shrinkable -= row.mayShrink() ? 1 : 0;
-        return row;
+        return aside.size() > 0 ? aside.removeFirst() : uncount(rest.removeFirst());
     }
 
     /** Removes a key, and returns its row if it had one. */
     KeyPages.@Nullable Row remove(String key) {
         KeyPages.Row row = rest.remove(key);
-        shrinkable -= row != null && row.mayShrink() ? 1 : 0;
-        return row != null || aside.size() == 0 ? row : aside.remove(key);
+        return row != null ? uncount(row) : aside.size() == 0 ? null : aside.remove(key);
     }
 }

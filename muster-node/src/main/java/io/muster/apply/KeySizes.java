@@ -10,6 +10,6 @@ public interface KeySizes {
     /** Returns whether this node's replica of a group has stored an idempotency key. */
     boolean holdsKey(String group, String key);
 
-    /** Returns the result that this node's replica of a group keeps under an idempotency key, or null. */
+    /** Returns the result under an idempotency key in this node's replica, no bytes for a receipt, or null. */
     byte @Nullable [] resultOf(String group, String key);
 }

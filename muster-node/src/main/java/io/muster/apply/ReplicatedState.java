@@ -97,7 +97,7 @@ public final class ReplicatedState {
         this.runner = new CommandRunner(handler);
 
         this.sessions = new Sessions(limits);
-        this.keys = new IdempotencyKeys(limits);
+        this.keys = new IdempotencyKeys(limits, handler);
         this.fingerprint = groupSeed;
     }
 
@@ -169,7 +169,7 @@ public final class ReplicatedState {
 
     /** Frees the idempotency keys before others are loaded, so that the heap never holds both tables. */
     public void dropKeys() {
-        keys = new IdempotencyKeys(limits);
+        keys = new IdempotencyKeys(limits, handler);
     }
 
     void loadHandler(StateFormat.Reader reader) throws IOException {

@@ -165,10 +165,10 @@ public record WriteLookup(Host host, Group group, @Nullable Requests requests, R
         return found;
     }
 
-    /** Returns the result that a table keeps under a key, or null. It may be just past its window. */
+    /** Returns the result under a key, no bytes for a receipt, or null. It may be just past its window. */
     public static byte @Nullable [] resultIn(IdempotencyKeys keys, String key) {
         Stored stored = keys.result(key, 0);
-        return stored == null || stored.kind() != Applied.Kind.RESULT
+        return stored == null || stored.kind() == Applied.Kind.REJECTED
                 ? null
                 : stored.result().clone();
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.spi.CommandHandler;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ class OmittedKeysTest {
     }
 
     private static IdempotencyKeys read(byte[] bytes, long cut) {
-        IdempotencyKeys table = new IdempotencyKeys(ApplyLimits.DEFAULT);
+        IdempotencyKeys table = new IdempotencyKeys(ApplyLimits.DEFAULT, CommandHandler.NONE);
         table.read(new Unpacker(bytes), cut);
         return table;
     }
@@ -38,7 +39,7 @@ class OmittedKeysTest {
     void anySnapshotPastTheCutGivesTheSameTable() {
         for (int seed = 0; seed < 100; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            IdempotencyKeys live = new IdempotencyKeys(ApplyLimits.DEFAULT);
+            IdempotencyKeys live = new IdempotencyKeys(ApplyLimits.DEFAULT, CommandHandler.NONE);
             int cut = random.nextInt(500, 600);
             int taken = random.nextInt(cut, 600);
             byte[] snapshot = null;
@@ -63,7 +64,7 @@ class OmittedKeysTest {
 
     @Test
     void aMissingKeyOrAnotherResultIsNoticed() {
-        IdempotencyKeys live = new IdempotencyKeys(ApplyLimits.DEFAULT);
+        IdempotencyKeys live = new IdempotencyKeys(ApplyLimits.DEFAULT, CommandHandler.NONE);
         keep(live, "a", 100, 1, 1);
         IdempotencyKeys old = read(bytes(live), 0);
         IdempotencyKeys other = read(bytes(live), 0);

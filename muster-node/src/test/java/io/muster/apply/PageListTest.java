@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.muster.spi.CommandHandler;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -76,7 +77,7 @@ class PageListTest {
 
     /** Returns the size of a table with a budget of 32 MiB. Each key fills a page, which compresses to a half. */
     private static long sizeAfter(int count, int perSecond) {
-        IdempotencyKeys keys = new IdempotencyKeys(ApplyLimits.DEFAULT);
+        IdempotencyKeys keys = new IdempotencyKeys(ApplyLimits.DEFAULT, CommandHandler.NONE);
         KeyBudget budget = new KeyBudget(32 << 20, 0);
         budget.cover(() -> List.of(keys));
         byte[] noise = new byte[900];
@@ -108,7 +109,7 @@ class PageListTest {
 
     @Test
     void theKeyBudgetSeesTheCompressedSize() {
-        IdempotencyKeys keys = new IdempotencyKeys(ApplyLimits.DEFAULT);
+        IdempotencyKeys keys = new IdempotencyKeys(ApplyLimits.DEFAULT, CommandHandler.NONE);
         KeyPages same = new KeyPages();
         for (int i = 1; i <= 3000; i++) {
             Stored stored = new Stored(Applied.Kind.RESULT, i, new byte[2000]);

@@ -1,5 +1,6 @@
 package io.muster.service.internal;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.Host;
@@ -139,10 +140,18 @@ public final class ServiceGroup<C, R> {
         }
     }
 
-    /** Returns the reply that the group keeps under an idempotency key. It is empty for null. */
+    /**
+     * Returns the reply that the group keeps under an idempotency key. It is empty for null.
+     *
+     * @throws AlreadyAppliedException if that reply has shrunk to a receipt
+     */
     public Optional<R> stored(@Nullable String key) {
         try {
-            return Optional.ofNullable(key).map(storedReplies).map(bytes -> state.reply(bytes.array()));
+            Bytes reply = key == null ? null : storedReplies.apply(key);
+            if (reply != null && reply.size() == 0) {
+                throw new AlreadyAppliedException(null);
+            }
+            return Optional.ofNullable(reply).map(bytes -> state.reply(bytes.array()));
         } catch (ServiceException olderLeader) {
             return Optional.empty();
         }
@@ -160,7 +169,7 @@ public final class ServiceGroup<C, R> {
         storedReplies = query;
     }
 
-    /** Returns the encoded reply that a node's replica keeps under an idempotency key, or null. */
+    /** Returns the encoded reply under an idempotency key; see {@link KeySizes#resultOf}. */
     public static @Nullable Bytes localReply(MusterNode node, String group, String key) {
         byte[] reply = node.telemetry() instanceof KeySizes keys ? keys.resultOf(group, key) : null;
         return reply == null ? null : Bytes.of(reply);

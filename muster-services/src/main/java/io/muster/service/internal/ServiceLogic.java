@@ -36,6 +36,11 @@ public interface ServiceLogic<C, R> {
         return 1;
     }
 
+    /** Returns whether a reply says that nothing has changed. See {@link io.muster.apply.RefusingHandler}. */
+    default boolean isRefusal(R reply) {
+        return false;
+    }
+
     /** Returns whether a command goes first under overload. It may read only the command. */
     default boolean isUrgent(C command) {
         return false;

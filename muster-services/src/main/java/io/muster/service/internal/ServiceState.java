@@ -6,6 +6,7 @@ import io.muster.CommandResult;
 import io.muster.MusterNode;
 import io.muster.apply.LeadingHandler;
 import io.muster.apply.NewerCommands;
+import io.muster.apply.RefusingHandler;
 import io.muster.apply.UrgentCommands;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the sealed type of the commands
  * @param <R> the sealed type of the replies
  */
-public final class ServiceState<C, R> implements CommandHandler, LeadingHandler, NewerCommands, UrgentCommands {
+public final class ServiceState<C, R>
+        implements CommandHandler, LeadingHandler, NewerCommands, RefusingHandler, UrgentCommands {
     private final String kind;
     private final ServiceLogic<C, R> logic;
     private final Tables tables;
@@ -224,6 +226,15 @@ public final class ServiceState<C, R> implements CommandHandler, LeadingHandler,
             return logic.isUrgent(decode(command));
         } catch (MalformedValueException | CommandRejectedException e) {
             return false;
+        }
+    }
+
+    @Override
+    public boolean isRefusal(byte[] result) {
+        try {
+            return logic.isRefusal(reply(result));
+        } catch (MalformedValueException unknown) {
+            return true;
         }
     }
 

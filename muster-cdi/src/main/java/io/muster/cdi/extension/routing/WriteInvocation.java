@@ -168,7 +168,7 @@ public final class WriteInvocation {
     MusterException failed(MusterException failure) {
         // Adopt the id that was used: the node assigns a new one if the session expired before the call was sent.
         failure.commandId().ifPresent(used -> id = used);
-        if (claim != null && taken) {
+        if (claim != null && taken && failure.outcome() != Outcome.APPLIED) {
             taken = false;
             claim.giveBack();
         }

@@ -68,6 +68,14 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
     }
 
     @Override
+    public boolean isRefusal(DataReply reply) {
+        return !(reply instanceof DataReply.Done
+                || reply instanceof DataReply.Item
+                || reply instanceof DataReply.Count
+                || reply instanceof DataReply.Delivered);
+    }
+
+    @Override
     public DataReply apply(DataCommand command, ApplyContext context) {
         if (tables.level() >= Levels.EXPIRY_BY_LOG) {
             table.advanceTo(context);

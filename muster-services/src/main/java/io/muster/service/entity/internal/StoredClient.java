@@ -8,6 +8,7 @@ import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
+import io.muster.scope.OwnKeys;
 import io.muster.service.entity.DeadLetterException;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Stores persisted calls, and waits for their replies wherever the shard is. */
@@ -56,7 +58,10 @@ final class StoredClient {
         long deadline = Waits.deadline(host, timeout);
         String replaced = "";
         while (true) {
-            Inboxes.Receipt receipt = store(shard, enqueue, key, replaced, timeout);
+            String suffix = replaced;
+            Supplier<Inboxes.Receipt> store = () -> store(shard, enqueue, key, suffix, timeout);
+            // A nested call can be withdrawn, and its key must then not say that it was applied.
+            Inboxes.Receipt receipt = Turn.current() == null ? store.get() : OwnKeys.use(store);
             onStored.accept(receipt.id());
             Object found = await(shard, enqueue.call().to(), receipt, Waits.left(host, deadline));
             if (!withdrawn(found)) {

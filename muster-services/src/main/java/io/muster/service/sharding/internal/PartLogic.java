@@ -1,5 +1,6 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Timers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,11 @@ public interface PartLogic<C, R> {
      * halts the replica. The reply to a command from an outbox is discarded.
      */
     R apply(C command, PartContext<C> context);
+
+    /** Returns whether an encoded reply, which may be of another part, is a refusal by this one. */
+    default boolean isRefusal(Bytes reply) {
+        return false;
+    }
 
     /** Fires the part's due timers, at most {@link Timers#PER_TICK} of each set. */
     void tick(PartContext<C> context);

@@ -144,6 +144,12 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                 : null;
     }
 
+    @Override
+    public boolean isRefusal(ShardReply reply) {
+        return reply instanceof ShardReply.Answered answer
+                && parts.values().stream().anyMatch(part -> part.logic.isRefusal(answer.body()));
+    }
+
     /** Returns the level at which entries are applied now. */
     int currentLevel() {
         return (int) Math.max(1, upgradedTo.value());

@@ -69,6 +69,11 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
     }
 
     @Override
+    public boolean isRefusal(TopicReply reply) {
+        return reply.kind() != TopicReply.Kind.DONE;
+    }
+
+    @Override
     public TopicReply apply(TopicCommand command, ApplyContext context) {
         if (state.recoveries.record(context)) {
             state.topics.rows().keySet().forEach(this::skipLostOffsets);

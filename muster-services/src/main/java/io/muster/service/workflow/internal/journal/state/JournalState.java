@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal.state;
 
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.EventPosition;
@@ -96,6 +97,15 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     @Override
     public TicketTable tickets() {
         return tables.tickets;
+    }
+
+    @Override
+    public boolean isRefusal(Bytes reply) {
+        try {
+            return Objects.requireNonNull(PART.replies().decode(reply.array())).status() != JournalReply.Status.OK;
+        } catch (MalformedValueException ofAnotherPart) {
+            return false;
+        }
     }
 
     @Override

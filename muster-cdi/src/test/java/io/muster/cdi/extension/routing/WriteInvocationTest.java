@@ -1,0 +1,37 @@
+package io.muster.cdi.extension.routing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.muster.AlreadyAppliedException;
+import io.muster.CommandId;
+import io.muster.CommandTimeoutException;
+import io.muster.Group;
+import io.muster.cdi.CallOptions;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class WriteInvocationTest {
+    private final Group group = (Group) Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {Group.class}, (proxy, method, none) -> new CommandId(1, 1));
+
+    private WriteInvocation send() {
+        WriteInvocation write = WriteInvocation.ofBulk(Duration.ofSeconds(1));
+        assertEquals("k", write.options(group, true).idempotencyKey());
+        return write;
+    }
+
+    @Test
+    void aReceiptCountsAsTheResultOfTheBlocksWrite() {
+        CallOptions.key("k").run(() -> {
+            var timeout = send().failed(new CommandTimeoutException("planned", null));
+            assertEquals(
+                    AlreadyAppliedException.CODE,
+                    send().failed(new AlreadyAppliedException(
+                                    timeout.commandId().orElse(null)))
+                            .code());
+            assertThrows(IllegalStateException.class, this::send);
+        });
+    }
+}
