@@ -179,12 +179,7 @@ public final class CallOptions {
     private <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call, Class<?> code) throws X {
         OptionScope scope = OptionScope.of(values);
         Runnable atEnd = UnusedKeys.watch(scope, code);
-        OptionScope outer = OptionScope.swap(scope);
-        try {
-            return (T) DeferredWork.covered(scope, outer, call.call(), atEnd);
-        } finally {
-            OptionScope.swap(outer);
-        }
+        return (T) DeferredWork.covered(scope, OptionScope.current(), OptionScope.<T, X>call(scope, call::call), atEnd);
     }
 
     /**

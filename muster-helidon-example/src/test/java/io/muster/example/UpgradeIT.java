@@ -106,6 +106,49 @@ class UpgradeIT {
     }
 
     @Test
+    void aRequestThatIsRepeatedDuringTheUpgradeAppliesOnce() throws Exception {
+        Path sources = directory.resolve("till");
+        ReleasedProgram.copyMain(Path.of("src/test/resources/programs/till"), sources);
+        ReleasedProgram till = ReleasedProgram.compile(sources);
+        String main = "io.helidon.microprofile.cdi.Main";
+        Path released = till.jar("old", main, ReleasedExample.jar(Releases.PREVIOUS));
+        List<String> ids = List.of("n1", "n2", "n3");
+        for (String id : ids) {
+            install(id, released);
+        }
+        List<String> command = ProcessCluster.javaJar(directory.resolve("{id}.jar"), "-XX:TieredStopAtLevel=1");
+        try (ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command)) {
+            cluster = started;
+            targets = cluster.nodes();
+            try {
+                cluster.awaitReady();
+                repeat(targets, 6, "direct", "nested");
+                for (int upgraded = 1; upgraded <= ids.size(); upgraded++) {
+                    roll(till.jar("new" + upgraded, main), ids.get(upgraded - 1));
+                    repeat(targets, 6 + 6 * upgraded, "direct", "nested");
+                    // An old node sends the call of a service without its key.
+                    repeat(targets.subList(0, upgraded), upgraded, "points");
+                }
+            } catch (AssertionError | RuntimeException e) {
+                throw cluster.failure(e);
+            }
+        }
+    }
+
+    /** Sends the first requests to each node, beginning with another one each time. The n-th must always return n. */
+    private void repeat(List<NodeProcess> nodes, int requests, String... methods) {
+        for (int request = 1; request <= requests; request++) {
+            String path = "/till/" + methods[request % methods.length];
+            String key = path + request;
+            for (int i = 0; i < nodes.size(); i++) {
+                NodeProcess node = nodes.get((request + i) % nodes.size());
+                Answer answer = call(200, any -> node.http().post(path, "text/plain", "", key));
+                assertEquals(Integer.toString(request), answer.body().strip(), key + " on " + node);
+            }
+        }
+    }
+
+    @Test
     void anOlderMemberIsRefusedAndLosesNothing() throws Exception {
         Path older = ReleasedExample.jar(Releases.ALL.get(1));
         for (String id : List.of("n1", "n2", "n3")) {

@@ -2,7 +2,6 @@ package io.muster.options;
 
 import io.muster.platform.DeferredTypes;
 import java.lang.reflect.Method;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -58,23 +57,13 @@ public final class DeferredWork {
             Method subscribe = uni.getMethod(
                     "subscribeAsCompletionStage",
                     Class.forName("io.smallrye.mutiny.Context", false, uni.getClassLoader()));
-            KeyClaim atReturn = scope.claim() == null ? null : scope.claim().copy();
+            OptionScope atReturn = scope.copy();
             AtomicBoolean subscribed = new AtomicBoolean();
             Function<Object, Object> deferred = context -> invoke(ofStage, factory, (Supplier<Object>) () -> {
-                boolean again = subscribed.getAndSet(true) && atReturn != null;
-                OptionScope subscriber = OptionScope.swap(
-                        again
-                                ? new OptionScope(
-                                        scope.options(),
-                                        Objects.requireNonNull(atReturn).copy())
-                                : scope);
-                try {
-                    CompletableFuture<?> running = (CompletableFuture<?>) invoke(subscribe, work, context);
-                    running.whenComplete((value, failure) -> atEnd.run());
-                    return ScopedStage.copy(subscriber, running);
-                } finally {
-                    OptionScope.swap(subscriber);
-                }
+                OptionScope own = subscribed.getAndSet(true) ? atReturn.copy() : scope;
+                var running = (CompletableFuture<?>) OptionScope.call(own, () -> invoke(subscribe, work, context));
+                running.whenComplete((value, failure) -> atEnd.run());
+                return ScopedStage.copy(OptionScope.current(), running);
             });
             return invoke(from.getReturnType().getMethod("context", Function.class), factory, deferred);
         } catch (ReflectiveOperationException e) {

@@ -7,9 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The idempotency key or command id of a block, which goes to the block's only write. Thread-safe. */
 public final class KeyClaim {
-    private final @Nullable String key;
-    private final @Nullable CommandId id;
-    private final boolean keyAlone;
+    private final OptionScope.Options options;
 
     // Guarded by this.
     private @Nullable String takenBy;
@@ -17,20 +15,18 @@ public final class KeyClaim {
 
     private volatile @Nullable Future<?> end;
 
-    KeyClaim(@Nullable String key, @Nullable CommandId id, boolean keyAlone) {
-        this.key = key;
-        this.id = id;
-        this.keyAlone = keyAlone;
+    KeyClaim(OptionScope.Options options) {
+        this.options = options;
     }
 
     /** Returns the key, or null. */
     public @Nullable String key() {
-        return key;
+        return options.key();
     }
 
     /** Returns the command id, or null. */
     public @Nullable CommandId id() {
-        return id;
+        return options.id();
     }
 
     /**
@@ -54,10 +50,11 @@ public final class KeyClaim {
     }
 
     boolean keyAlone() {
-        return keyAlone;
+        return options.keyAlone();
     }
 
-    synchronized boolean isUsed() {
+    /** Returns whether a write has taken the key. */
+    public synchronized boolean isUsed() {
         return takenBy != null;
     }
 
@@ -77,9 +74,8 @@ public final class KeyClaim {
                 };
     }
 
-    /** Returns a claim for another run of the deferred work, which then repeats its write under the same key. */
     synchronized KeyClaim copy() {
-        KeyClaim copy = new KeyClaim(key, id, keyAlone);
+        KeyClaim copy = new KeyClaim(options);
         copy.takenBy = takenBy;
         copy.held = held;
         return copy;
@@ -87,6 +83,6 @@ public final class KeyClaim {
 
     @Override
     public String toString() {
-        return key == null ? "the command id " + id : "the key '" + key + "'";
+        return key() == null ? "the command id " + id() : "the key '" + key() + "'";
     }
 }

@@ -3,7 +3,6 @@ package io.muster.options;
 import io.muster.CommandId;
 import io.muster.Consistency;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +16,11 @@ public record OptionScope(Options options, @Nullable KeyClaim claim) {
             new OptionScope(new Options(null, null, null, null, null, false, Coverage.NONE), null);
 
     private static final ThreadLocal<@Nullable OptionScope> CURRENT = new ThreadLocal<>();
+
+    /** A call that may throw. */
+    public interface Call<T extends @Nullable Object, X extends Throwable> {
+        T run() throws X;
+    }
 
     /** Which writes the key of a block covers. */
     public enum Coverage {
@@ -45,7 +49,7 @@ public record OptionScope(Options options, @Nullable KeyClaim claim) {
     /** Returns the scope of a block that begins on this thread. */
     public static OptionScope of(Options options) {
         if (options.key != null || options.id != null) {
-            return new OptionScope(options, new KeyClaim(options.key, options.id, options.keyAlone));
+            return new OptionScope(options, new KeyClaim(options));
         }
         return new OptionScope(options, options.coverage == Coverage.NONE ? null : claimOf(current()));
     }
@@ -73,16 +77,20 @@ public record OptionScope(Options options, @Nullable KeyClaim claim) {
         return outer;
     }
 
-    /** Returns an executor that runs each task in a scope, or in none for null. */
-    static Executor entering(@Nullable OptionScope scope, Executor executor) {
-        return task -> executor.execute(() -> {
-            OptionScope outer = swap(scope);
-            try {
-                task.run();
-            } finally {
-                swap(outer);
-            }
-        });
+    /** Runs a call in a scope, or in none for null. */
+    public static <T extends @Nullable Object, X extends Throwable> T call(@Nullable OptionScope scope, Call<T, X> call)
+            throws X {
+        OptionScope outer = swap(scope);
+        try {
+            return call.run();
+        } finally {
+            swap(outer);
+        }
+    }
+
+    /** Returns the scope for another run of deferred work, which then repeats its write under the same key. */
+    OptionScope copy() {
+        return claim == null ? this : new OptionScope(options, claim.copy());
     }
 
     /** Returns whether the key alone decides for a write in this scope. */

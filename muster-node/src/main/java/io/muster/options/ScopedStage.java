@@ -27,8 +27,8 @@ public final class ScopedStage<T> extends CompletableFuture<T> {
     @SuppressWarnings("FutureReturnValueIgnored") // the copy has the outcome
     static <T> CompletableFuture<T> copy(@Nullable OptionScope scope, CompletableFuture<T> source) {
         CompletableFuture<T> copy = incomplete(scope);
-        source.whenComplete((value, failure) -> OptionScope.entering(scope, DIRECT)
-                .execute(failure == null ? () -> copy.complete(value) : () -> copy.completeExceptionally(failure)));
+        source.whenComplete((value, failure) -> OptionScope.call(
+                scope, () -> failure == null ? copy.complete(value) : copy.completeExceptionally(failure)));
         copy.whenComplete((value, failure) -> {
             if (copy.isCancelled()) {
                 source.cancel(false);
@@ -41,8 +41,13 @@ public final class ScopedStage<T> extends CompletableFuture<T> {
         return scope != null && scope.decidesKey() ? new ScopedStage<>() : new CompletableFuture<>();
     }
 
+    /** Returns an executor that runs each task in the scope of the calling thread. */
     private static Executor here(Executor executor) {
-        return OptionScope.entering(OptionScope.current(), executor);
+        OptionScope scope = OptionScope.current();
+        return task -> executor.execute(() -> OptionScope.call(scope, () -> {
+            task.run();
+            return true;
+        }));
     }
 
     @Override

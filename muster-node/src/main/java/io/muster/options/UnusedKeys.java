@@ -1,7 +1,8 @@
 package io.muster.options;
 
 import io.muster.codes.NodeCodes;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -10,14 +11,13 @@ import org.jspecify.annotations.Nullable;
  * belong to another request, so the block does not fail. Thread-safe.
  */
 public final class UnusedKeys {
-    private static final LongAdder KEYLESS_WRITES = new LongAdder();
+    private static final String WARNING = NodeCodes.WRITE_WITHOUT_KEY + " a block has not used its key or command id,"
+            + " while another thread has written without one. If the block has handed its write to that thread, a"
+            + " repeated request applies it again: put the block around the write itself. This is logged once for the"
+            + " block";
 
-    private static final ClassValue<AtomicBoolean> REPORTED = new ClassValue<>() {
-        @Override
-        protected AtomicBoolean computeValue(Class<?> code) {
-            return new AtomicBoolean();
-        }
-    };
+    private static final LongAdder KEYLESS_WRITES = new LongAdder();
+    private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
     private UnusedKeys() {}
 
@@ -35,26 +35,16 @@ public final class UnusedKeys {
      */
     public static Runnable watch(OptionScope scope, Class<?> code) {
         KeyClaim claim = scope.claim();
-        if (claim == null) {
-            return () -> {};
-        }
-        long keylessBefore = KEYLESS_WRITES.sum();
-        return () -> check(claim, code, keylessBefore);
-    }
-
-    private static void check(KeyClaim claim, Class<?> code, long keylessBefore) {
-        if (!claim.isUsed()
-                && KEYLESS_WRITES.sum() != keylessBefore
-                && !REPORTED.get(code).getAndSet(true)) {
-            System.getLogger("io.muster.cdi")
-                    .log(
-                            System.Logger.Level.WARNING,
-                            NodeCodes.WRITE_WITHOUT_KEY + " a block has not used its key or command id, while another"
-                                    + " thread has written without one. If the block has handed its write to that"
-                                    + " thread, a repeated request applies it again: put the block around the write"
-                                    + " itself. This is logged once for the block",
-                            new IllegalStateException(
-                                    "the block in " + code.getNestHost().getName() + " has ended here"));
-        }
+        long keylessBefore = claim == null ? 0 : KEYLESS_WRITES.sum();
+        return () -> {
+            if (claim != null
+                    && !claim.isUsed()
+                    && KEYLESS_WRITES.sum() != keylessBefore
+                    && REPORTED.add(code.getName())) {
+                var place = new IllegalStateException(
+                        "the block in " + code.getNestHost().getName() + " has ended here");
+                System.getLogger("io.muster.cdi").log(System.Logger.Level.WARNING, WARNING, place);
+            }
+        };
     }
 }

@@ -110,12 +110,7 @@ abstract class KeyedFixture {
     }
 
     static <T> T keyed(String key, boolean keyAlone, Callable<T> block) throws Exception {
-        OptionScope outer = OptionScope.swap(OptionScope.of(
-                new OptionScope.Options(key, null, null, null, null, keyAlone, OptionScope.Coverage.BLOCK)));
-        try {
-            return block.call();
-        } finally {
-            OptionScope.swap(outer);
-        }
+        var options = new OptionScope.Options(key, null, null, null, null, keyAlone, OptionScope.Coverage.BLOCK);
+        return OptionScope.call(OptionScope.of(options), block::call);
     }
 }

@@ -76,9 +76,8 @@ class RequestKeyTest extends KeyedFixture {
         for (int i = 0; i < 3; i++) {
             assertThrows(OverloadedException.class, () -> keyed("late", () -> topic.publish(message)));
         }
-        KeySizes keys = (KeySizes) cluster.on("n2").node().telemetry();
-        assertTrue(keys.holdsKey("muster-topics", keyed("first", RequestKey::first)));
-        assertFalse(keys.holdsKey("muster-topics", keyed("late", RequestKey::first)));
+        assertTrue(holdsTopicKey("first"));
+        assertFalse(holdsTopicKey("late"));
         assertEquals(0, keyed("first", () -> topic.publish(message)));
 
         topic.consume("reader", each -> {});
@@ -91,21 +90,76 @@ class RequestKeyTest extends KeyedFixture {
 
     @Test
     void aPublicationThatTheGroupHasRefusedSucceedsOnceWhenThereIsRoom() throws Exception {
-        start(Map.of("muster.topics.max-bytes", "1MiB"));
-        String message = "m".repeat(200_000);
-        for (int i = 0; i < 5; i++) {
-            topic("n1", "hoard").publish(message);
-        }
-        for (int i = 0; i < 3; i++) {
-            assertThrows(
-                    OverloadedException.class,
-                    () -> keyed("k", () -> topic("n1", "t").publish(message)));
-        }
+        String message = hoard(4);
+        // Both see the last free space, so only the group can refuse the second.
+        var first = cluster.fork("n1", () -> keyed("a", () -> topic("n1", "t").publish(message)));
+        var second = cluster.fork("n1", () -> keyed("b", () -> topic("n1", "t").publish(message)));
+        run(2);
+        assertTrue(first.isCompletedExceptionally() != second.isCompletedExceptionally());
+        assertTrue(holdsTopicKey("a") && holdsTopicKey("b"));
         cluster.on("n1").topics().delete("hoard");
+        for (String node : List.of("n1", "n2", "n3")) {
+            assertEquals(
+                    1,
+                    keyed("a", () -> topic(node, "t").publish(message))
+                            + keyed("b", () -> topic(node, "t").publish(message)));
+        }
+        assertEquals(2, topic("n1", "t").read(0, 10).size());
+    }
+
+    @Test
+    void aPublicationThatTheLimitHasRefusedSucceedsAfterItIsRaised() throws Exception {
+        String message = hoard(5);
+        assertThrows(
+                OverloadedException.class,
+                () -> keyed("k", () -> topic("n1", "t").publish(message)));
+        assertFalse(holdsTopicKey("k"));
+        cluster.nextStart.put("muster.topics.max-bytes", "2MiB");
+        cluster.sim().ids().forEach(cluster.sim()::stop);
+        cluster.sim().ids().forEach(cluster.sim()::restart);
+        run(8);
         for (String node : List.of("n1", "n2", "n3")) {
             assertEquals(0, keyed("k", () -> topic(node, "t").publish(message)));
         }
-        assertEquals(1, topic("n1", "t").read(0, 10).size());
+    }
+
+    /** Starts topics with room for five messages, publishes some, and returns such a message. */
+    private String hoard(int count) {
+        start(Map.of("muster.topics.max-bytes", "1MiB"));
+        String message = "m".repeat(200_000);
+        for (int i = 0; i < count; i++) {
+            topic("n1", "hoard").publish(message);
+        }
+        run(1);
+        return message;
+    }
+
+    private boolean holdsTopicKey(String key) throws Exception {
+        return ((KeySizes) cluster.on("n1").node().telemetry())
+                .holdsKey("muster-topics", keyed(key, RequestKey::first));
+    }
+
+    @Test
+    void aRepeatedSignalDoesNotReachTheRunThatHasReplacedItsOwn() throws Exception {
+        start(Map.of());
+        var workflows = cluster.on("n1").workflows();
+        WorkflowHandle<String> desk = workflows.start(Desk.class, "w", "open");
+        Callable<Boolean> signal = () -> {
+            desk.signal("ask", "a");
+            return true;
+        };
+        keyed("k", signal);
+        assertEquals(2, desk.request("ask", "b", Integer.class, null, DAY));
+        desk.terminate("replaced");
+        workflows.start(Desk.class, "w", "open", StartOptions.DEFAULT.withIfClosed(StartOptions.IfClosed.REPLACE));
+        keyed("k", signal);
+        assertEquals(1, desk.request("ask", "b", Integer.class, null, DAY));
+        assertThrows(
+                IdempotencyConflictException.class,
+                () -> keyed("k", () -> {
+                    desk.signal("ask", "other");
+                    return true;
+                }));
     }
 
     @Test
@@ -124,6 +178,13 @@ class RequestKeyTest extends KeyedFixture {
         run(1);
         keyed("first", add);
         assertThrows(OverloadedException.class, () -> keyed("late", add));
+        assertThrows(
+                OverloadedException.class,
+                () -> keyed("first", () -> {
+                    add.call();
+                    queue.add(element, "own");
+                    return true;
+                }));
         queue.clear();
         run(1);
         keyed("late", add);
@@ -138,6 +199,10 @@ class RequestKeyTest extends KeyedFixture {
         assertThrows(IdempotencyConflictException.class, () -> keyed("k", () -> counter.add(7)));
         assertEquals(5, keyed("k", true, () -> counter.add(7)));
         assertEquals(5, counter.get());
+        keyed("job", () -> job("n1").enqueue("first"));
+        keyed("job", true, () -> job("n2").enqueue("other"));
+        run(2);
+        assertEquals(List.of("first"), effects);
     }
 
     @Test

@@ -212,12 +212,10 @@ final class TaskBinding implements ServiceBinding {
         String key = (run.triggered() ? "muster-trigger:" : "muster-schedule:")
                 + UUID.nameUUIDFromBytes(run.name().getBytes(StandardCharsets.UTF_8)) + ":" + run.scheduledTime();
         // An interceptor of the method may write too, so the key must not cover it.
-        OptionScope outer = OptionScope.swap(OptionScope.of(
-                new OptionScope.Options(key, null, null, null, null, false, OptionScope.Coverage.FIRST_CALL)));
-        try {
+        var options = new OptionScope.Options(key, null, null, null, null, false, OptionScope.Coverage.FIRST_CALL);
+        OptionScope.call(OptionScope.of(options), () -> {
             beans.run(bean, method, arguments);
-        } finally {
-            OptionScope.swap(outer);
-        }
+            return true;
+        });
     }
 }

@@ -3,48 +3,51 @@ package io.muster.service.internal;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.Outcome;
-import io.muster.WriteOptions;
 import io.muster.options.KeyClaim;
 import io.muster.options.OptionScope;
 import io.muster.options.UnusedKeys;
 import io.muster.scope.ReplayScope;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a call of a service the key of the caller's block of {@code CallOptions}. Each public call that changes data
- * either runs in {@link #write}, or calls {@link #refuse} first, unless it has a key of its own.
+ * either runs in {@link #write}, or calls {@link #refuse} first.
  */
 public final class RequestKey {
-    private static final ThreadLocal<@Nullable RequestKey> OPEN = new ThreadLocal<>();
+    /** The keys for the commands of the write that this thread is making. */
+    private static final ThreadLocal<@Nullable Iterator<String>> OPEN = new ThreadLocal<>();
 
-    private final @Nullable String key;
-    private final boolean keyAlone;
-    private int commands;
-
-    /** A call that may throw. */
-    public interface Call<T extends @Nullable Object, X extends Throwable> {
-        T run() throws X;
+    /** A call that gets its idempotency key, or null. */
+    public interface Keyed<T extends @Nullable Object, X extends Throwable> {
+        T run(@Nullable String key) throws X;
     }
 
-    private RequestKey(@Nullable String key, boolean keyAlone) {
-        this.key = key;
-        this.keyAlone = keyAlone;
-    }
+    private RequestKey() {}
 
     /** Returns the caller's claim. A simulated node applies entries on the caller's thread, which must not see it. */
     private static @Nullable KeyClaim claim() {
-        KeyClaim claim = OptionScope.claimOf(OptionScope.current());
-        return claim != null && ReplayScope.current() == null ? claim : null;
+        return ReplayScope.current() == null ? OptionScope.claimOf(OptionScope.current()) : null;
     }
 
     /** Returns whether the caller's block has a key. */
     public static boolean isPresent() {
         return claim() != null;
+    }
+
+    /** Returns whether this thread is making the write of a block with a key. */
+    public static boolean isOpen() {
+        return OPEN.get() != null;
+    }
+
+    /** Passes a call its own key if it has one, and otherwise runs it as the write of the block, with the next key. */
+    public static <T extends @Nullable Object, X extends Throwable> T write(
+            String name, @Nullable String own, Keyed<T, X> call) throws X {
+        return own != null ? call.run(own) : RequestKey.<T, X>write(name, () -> call.run(next()));
     }
 
     /**
@@ -53,18 +56,21 @@ public final class RequestKey {
      * @param name the call and its target, for messages and to tell its repetition from another write
      * @throws IllegalStateException if the block has made another write
      */
-    public static <T extends @Nullable Object, X extends Throwable> T write(String name, Call<T, X> call) throws X {
-        OptionScope scope = OptionScope.current();
+    public static <T extends @Nullable Object, X extends Throwable> T write(String name, OptionScope.Call<T, X> call)
+            throws X {
         KeyClaim claim = claim();
-        if (scope == null || claim == null || OPEN.get() != null) {
-            UnusedKeys.countWrite(scope);
+        if (claim == null || isOpen()) {
+            UnusedKeys.countWrite(OptionScope.current());
             return call.run();
         }
         if (claim.id() != null) {
             refuse(name);
         }
         claim.take(name);
-        OPEN.set(new RequestKey(claim.key(), scope.keyAlone()));
+        String key = claim.key();
+        OPEN.set(Stream.iterate(0, n -> key != null, n -> n + 1)
+                .map(n -> derive(n + "/" + key))
+                .iterator());
         try {
             return call.run();
         } catch (Throwable e) {
@@ -73,10 +79,9 @@ public final class RequestKey {
                     : e instanceof TimeoutException || e instanceof InterruptedException) {
                 claim.giveBack();
             }
-            if (e instanceof IdempotencyConflictException conflict) {
+            if (e instanceof IdempotencyConflictException conflict && key != null) {
                 // The caller does not know the derived key.
-                throw new IdempotencyConflictException(
-                        String.valueOf(claim.key()), conflict.commandId().orElse(null));
+                throw new IdempotencyConflictException(key, conflict.commandId().orElse(null));
             }
             throw e;
         } finally {
@@ -84,34 +89,10 @@ public final class RequestKey {
         }
     }
 
-    /** Passes a call its own key if it has one, and otherwise runs it in {@link #write} with the {@link #next} key. */
-    public static <T> T write(String name, @Nullable String own, Function<@Nullable String, T> call) {
-        return own != null ? call.apply(own) : write(name, () -> call.apply(next()));
-    }
-
-    /** Like {@link #write}, for a call without a result. */
-    public static void run(String name, Runnable call) {
-        var unused = write(name, () -> {
-            call.run();
-            return true;
-        });
-    }
-
-    /** Runs a call that does not count as a write. */
-    public static <T extends @Nullable Object> T exempt(Supplier<T> call) {
-        OptionScope outer = OptionScope.swap(OptionScope.WITHOUT_KEY);
-        try {
-            return call.get();
-        } finally {
-            OptionScope.swap(outer);
-        }
-    }
-
     /** Throws {@link IllegalStateException} if the caller's block has a key, which cannot cover this call. */
     public static void refuse(String name) {
-        KeyClaim claim = claim();
-        if (claim != null) {
-            throw new IllegalStateException(claim + " cannot cover " + name + ", so nothing was sent. Use a call that"
+        if (isPresent()) {
+            throw new IllegalStateException(claim() + " cannot cover " + name + ", so nothing was sent. Use a call that"
                     + " takes a key, or a write of a replicated bean. If a repetition does no harm, make the call"
                     + " inside CallOptions.withoutKey()");
         }
@@ -122,32 +103,25 @@ public final class RequestKey {
      * follow one without effect, so that each repetition passes the same keys until it finds the result.
      */
     public static @Nullable String next() {
-        RequestKey open = OPEN.get();
-        return open == null || open.key == null ? null : derive(open.key, open.commands++);
+        Iterator<String> keys = OPEN.get();
+        return keys != null && keys.hasNext() ? keys.next() : null;
     }
 
-    /** Returns options with the {@link #next} key. */
-    public static WriteOptions next(WriteOptions options) {
-        String key = next();
-        return key == null ? options : options.withIdempotencyKey(key);
-    }
-
-    /** Returns the key that the first command of the block's write gets, or null. */
+    /** Returns the key of the first command of the block's write, or null if that write is over. */
     public static @Nullable String first() {
         KeyClaim claim = claim();
-        String key = claim == null ? null : claim.key();
-        return key == null ? null : derive(key, 0);
+        String key = claim == null || (claim.isUsed() && !isOpen()) ? null : claim.key();
+        return key == null ? null : derive("0/" + key);
     }
 
     /** Returns whether the open {@link #write} accepts the result of a call with other arguments. */
     public static boolean ignoresArguments() {
-        RequestKey open = OPEN.get();
-        return open != null && open.keyAlone;
+        OptionScope scope = OptionScope.current();
+        return isOpen() && scope != null && scope.keyAlone();
     }
 
     /** Hashes the key, so that it fits every service, and differs from one that the caller passes to a call. */
-    private static String derive(String key, int command) {
-        byte[] hash = Bytes.sha256((command + "/" + key).getBytes(StandardCharsets.UTF_8));
-        return "r/" + HexFormat.of().formatHex(hash, 0, 16);
+    private static String derive(String key) {
+        return "r/" + HexFormat.of().formatHex(Bytes.sha256(key.getBytes(StandardCharsets.UTF_8)), 0, 16);
     }
 }

@@ -123,6 +123,11 @@ public final class ServiceGroup<C, R> {
         return defaults;
     }
 
+    /** Writes a command as the write of the caller's block, which {@link RequestKey} knows by {@code name}. */
+    public R write(String name, C command) {
+        return RequestKey.write(name, null, key -> call(command, defaults.withIdempotencyKey(key)));
+    }
+
     /** Writes a command and waits for its reply. */
     public R call(C command) {
         return call(command, defaults);

@@ -101,7 +101,7 @@ final class MixedRun {
         }
     }
 
-    private static String command(long seed, List<Workload> workloads) {
+    static String command(long seed, List<Workload> workloads) {
         String test =
                 switch (workloads.getFirst()) {
                     case ClockWorkload first -> "workKeepsItsTimes";
@@ -110,6 +110,7 @@ final class MixedRun {
                     case ChainWorkload first -> "chainsOfWorkFinish";
                     case MovedJobWorkload first -> "theLastMoveOfAJobCounts";
                     case ReceiptWorkload first -> "oldResultsShrink";
+                    case RequestKeyWorkload first -> "keyedRequestsTakeEffectOnce";
                     case HeapWorkload first -> "differentHeapsStayEqual";
                     default -> "allServicesKeepTheirPromises";
                 };

@@ -161,6 +161,22 @@ class MixedRunTest {
         assertTrue(!SEEDS.fixed() || tally.missing().stream().noneMatch(outcome -> outcome.startsWith("move")));
     }
 
+    @Test
+    @Tag("deep")
+    void keyedRequestsTakeEffectOnceUnderFaults() {
+        Tally tally = new Tally();
+        for (long seed : SeedRange.of(2, 8).toArray()) {
+            MixedRun.run(
+                    seed,
+                    List.of(
+                            new RequestKeyWorkload(Keys.SENT, tally),
+                            new TopicWorkload(tally),
+                            new CollectionWorkload(Keys.SENT, tally)),
+                    tally);
+        }
+        assertTrue(tally.missing().stream().noneMatch(outcome -> outcome.startsWith("request key")));
+    }
+
     /** It needs a further minute of virtual time, and so has its own seeds. */
     @Test
     @Tag("deep")
@@ -205,12 +221,13 @@ class MixedRunTest {
         assertFails(new ChangeStreamWorkload(Keys.OMITTED, new Tally()), "the change stream");
         assertFails(new CollectionWorkload(Keys.OMITTED, new Tally()), "the counter");
         assertFails(new CoordinationWorkload(Keys.OMITTED, new Tally()), "the deliveries");
+        assertFails(new RequestKeyWorkload(Keys.OMITTED, new Tally()), "the effects of the request");
     }
 
     private static void assertFails(Workload workload, String finding) {
         String report = assertThrows(AssertionError.class, () -> MixedRun.run(1, List.of(workload), new Tally()))
                 .getMessage();
-        assertTrue(report.contains(finding) && report.contains(MixedRun.command(1)), report);
+        assertTrue(report.contains(finding) && report.contains(MixedRun.command(1, List.of(workload))), report);
     }
 
     @Test

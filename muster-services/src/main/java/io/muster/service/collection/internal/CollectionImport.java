@@ -100,7 +100,7 @@ public final class CollectionImport implements ImportTarget<CollectionImport.Ent
         List<Entry> due = ImportTarget.written(entries, outcomes);
         if (commands != null && !due.isEmpty()) {
             admit(due, overwrite);
-            access.write(layout == Layout.RANKED ? offer(due) : putBack(due, overwrite), commands.next(outcomes));
+            access.send(layout == Layout.RANKED ? offer(due) : putBack(due, overwrite), commands.next(outcomes));
         }
         return outcomes;
     }
@@ -172,13 +172,12 @@ public final class CollectionImport implements ImportTarget<CollectionImport.Ent
         admit(due, false);
         List<Bytes> values = due.stream().map(Entry::value).toList();
         if (fifo) {
-            access.write(
-                    new DataCommand.Enqueue(access.name(), access.type(), values), commands.next(merge.outcomes()));
+            access.send(new DataCommand.Enqueue(access.name(), access.type(), values), commands.next(merge.outcomes()));
             return merge.outcomes();
         }
         if (merge.outcomes().contains(LineOutcome.REPLACED)) {
             var cut = new DataCommand.Truncate(access.name(), access.type(), merge.retained());
-            access.write(cut, commands.next(merge.outcomes()));
+            access.send(cut, commands.next(merge.outcomes()));
         }
         int from = 0;
         for (int to = 1; to <= values.size(); to++) {
@@ -193,7 +192,7 @@ public final class CollectionImport implements ImportTarget<CollectionImport.Ent
 
     private void insert(int index, List<Bytes> values, Commands commands, ListMerge merge) {
         var splice = new DataCommand.Splice(access.name(), access.type(), index, false, false, null, values);
-        if (access.write(splice, commands.next(merge.outcomes())) instanceof DataReply.OutOfRange) {
+        if (access.send(splice, commands.next(merge.outcomes())) instanceof DataReply.OutOfRange) {
             throw new IllegalArgumentException("the list '" + access.name() + "' has shrunk meanwhile. Import again");
         }
     }

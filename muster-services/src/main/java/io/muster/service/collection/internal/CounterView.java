@@ -1,9 +1,8 @@
 package io.muster.service.collection.internal;
 
-import io.muster.WriteOptions;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.RequestKey;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ReplicatedCounter} as a reference that is empty while the counter is 0. */
 record CounterView(RefView<Long> ref) implements ReplicatedCounter, View<ReplicatedCounter> {
@@ -29,21 +28,18 @@ record CounterView(RefView<Long> ref) implements ReplicatedCounter, View<Replica
 
     @Override
     public long add(long delta) {
-        return RequestKey.write(
-                access().change(),
-                () -> add(delta, RequestKey.next(access().group().options())));
+        return change(delta, null);
     }
 
     @Override
     public long add(long delta, String idempotencyKey) {
-        return add(delta, access().group().options().withIdempotencyKey(idempotencyKey));
+        return change(delta, idempotencyKey);
     }
 
-    private long add(long delta, WriteOptions options) {
+    private long change(long delta, @Nullable String key) {
         // Requires room only if the counter has no entry yet, because an existing counter may always change.
         access().admit(Bytes.EMPTY, Bytes.EMPTY);
-        if (access().write(new DataCommand.Add(name(), access().type(), delta), options)
-                instanceof DataReply.Count sum) {
+        if (access().write(new DataCommand.Add(name(), access().type(), delta), key) instanceof DataReply.Count sum) {
             return sum.value();
         }
         throw new ArithmeticException("adding " + delta + " to '" + name() + "' would overflow; nothing was changed");

@@ -175,8 +175,14 @@ record DataAccess(
 
     /** Writes a command as the write of the caller's block. */
     DataReply write(DataCommand.Typed command) {
+        return write(command, null);
+    }
+
+    /** Like the other {@code write}, unless the call has an idempotency key of its own. */
+    DataReply write(DataCommand.Typed command, @Nullable String own) {
         checkWritable();
-        return RequestKey.write(change(), () -> write(command, RequestKey.next(group.options())));
+        return RequestKey.write(
+                change(), own, key -> send(command, group.options().withIdempotencyKey(key)));
     }
 
     /** Returns the name of a write to this collection, for {@link RequestKey}. */
@@ -190,7 +196,7 @@ record DataAccess(
     }
 
     /** Writes a command that does not count as the write of the caller's block. */
-    DataReply write(DataCommand.Typed command, WriteOptions options) {
+    DataReply send(DataCommand.Typed command, WriteOptions options) {
         checkWritable();
         // Checks the stored types before the write, because a command may remove a value that then cannot be decoded.
         stored.beforeRead();

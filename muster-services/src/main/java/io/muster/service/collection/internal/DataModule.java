@@ -316,9 +316,10 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     }
 
     private void write(DataCommand.Named command) {
-        RequestKey.run("a change to '" + command.name() + "'", () -> running()
+        var options = running().group().options();
+        RequestKey.write("a change to '" + command.name() + "'", null, key -> running()
                 .guard()
-                .write(command, RequestKey.next(running().group().options())));
+                .write(command, options.withIdempotencyKey(key)));
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
-import io.muster.WriteOptions;
 import io.muster.service.collection.ReplicatedQueue;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.RequestKey;
@@ -11,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ReplicatedQueue}. */
 record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQueue<E>, View<ReplicatedQueue<E>> {
@@ -26,22 +26,20 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
 
     @Override
     public void add(E element, String idempotencyKey) {
-        append(Collections.singleton(element), access.group().options().withIdempotencyKey(idempotencyKey));
+        append(Collections.singleton(element), idempotencyKey);
     }
 
     @Override
     public void addAll(Collection<? extends E> elements) {
-        RequestKey.run(
-                access.change(),
-                () -> append(elements, RequestKey.next(access.group().options())));
+        append(elements, null);
     }
 
-    private void append(Collection<? extends E> elements, WriteOptions options) {
+    private void append(Collection<? extends E> elements, @Nullable String key) {
         List<Bytes> encoded = elements.stream().map(values::encode).toList();
         access.admit(encoded.stream()
                 .mapToLong(value -> (long) DataTable.ENTRY_OVERHEAD + Long.BYTES + value.size())
                 .sum());
-        access.write(new DataCommand.Enqueue(name(), access.type(), encoded), options);
+        access.write(new DataCommand.Enqueue(name(), access.type(), encoded), key);
     }
 
     private DataCommand.Take command(Duration timeToProcess) {
@@ -186,7 +184,7 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
         private boolean settle(DataCommand.Settlement how, long millis) {
             var settle = new DataCommand.Settle(access.name(), access.type(), delivered.key(), token(), how, millis);
             // The token is a key of its own.
-            return access.write(settle, access.group().options()) instanceof DataReply.Done;
+            return access.send(settle, access.group().options()) instanceof DataReply.Done;
         }
 
         @Override

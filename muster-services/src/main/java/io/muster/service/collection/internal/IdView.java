@@ -23,7 +23,7 @@ record IdView(DataAccess access) implements IdSequence, View<IdSequence> {
                     "a block of " + count + " ids of '" + name() + "': use 1 to " + BLOCK_MAX);
         }
         var draw = new DataCommand.DrawIds(name(), access.type(), count);
-        return ((DataReply.Count) access.write(draw, access.group().options())).value();
+        return ((DataReply.Count) access.send(draw, access.group().options())).value();
     }
 
     @Override

@@ -59,6 +59,6 @@ public final class MapCorrection {
     }
 
     private long count(DataCommand.Typed command, WriteOptions options) {
-        return ((DataReply.Count) access.write(command, options)).value();
+        return ((DataReply.Count) access.send(command, options)).value();
     }
 }

@@ -1,9 +1,9 @@
 package io.muster.service.collection.internal;
 
+import io.muster.options.OptionScope;
 import io.muster.service.collection.Change;
 import io.muster.service.collection.ReplicatedMap;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.RequestKey;
 import java.time.Duration;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -158,9 +158,8 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
         given(function);
         V present = get(key);
         V loaded = present == null ? function.apply(key) : null;
-        return loaded == null
-                ? present
-                : Objects.requireNonNullElse(RequestKey.exempt(() -> putIfAbsent(key, loaded)), loaded);
+        V other = loaded == null ? present : OptionScope.call(OptionScope.WITHOUT_KEY, () -> putIfAbsent(key, loaded));
+        return other != null ? other : loaded;
     }
 
     @Override

@@ -243,10 +243,9 @@ final class EntityService implements ClusterEntities {
     private boolean change(String messageId, InboxCommand command) {
         return MessageIds.shard(messageId)
                 .filter(shards.layout().all()::contains)
-                .map(shard -> RequestKey.write(
-                        "a change to message " + messageId,
-                        () -> shards.call(shard, command, RequestKey.next(shards.options()))))
-                .map(receipt -> receipt.position() != 0)
+                .map(shard -> shards.write("a change to message " + messageId, shard, command)
+                                .position()
+                        != 0)
                 .orElse(false);
     }
 

@@ -174,25 +174,25 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         Turn turn = Turn.current();
         List<Address> callers = turn == null || tell ? List.of() : turn.chain();
         check(method, turn != null, callers);
-        if (!method.rpc().persisted()) {
-            if (tell) {
-                RequestKey.refuse("the best-effort tell " + method.name() + " to " + address);
-            }
-        } else if (options.key() == null) {
-            return RequestKey.<@Nullable Object, Throwable>write(method.name() + " of " + address, () -> {
-                var keyed = new Options(RequestKey.next(), options.delay(), options.notBefore(), options.timeout());
-                return new Reference<>(service, model, api, address, keyed).deliver(shard, recorded, tell, callers);
-            });
+        if (method.rpc().persisted()) {
+            return RequestKey.<@Nullable Object, Throwable>write(
+                    method.name() + " of " + address,
+                    options.key(),
+                    key -> deliver(shard, recorded, tell, callers, key));
         }
-        return deliver(shard, recorded, tell, callers);
+        if (tell) {
+            RequestKey.refuse("the best-effort tell " + method.name() + " to " + address);
+        }
+        return deliver(shard, recorded, tell, callers, null);
     }
 
-    private @Nullable Object deliver(ShardId shard, Recorded recorded, boolean tell, List<Address> callers)
+    private @Nullable Object deliver(
+            ShardId shard, Recorded recorded, boolean tell, List<Address> callers, @Nullable String given)
             throws Throwable {
         RpcMethod method = recorded.method();
         Turn turn = Turn.current();
         // Warns of a tell inside a JTA transaction, unless a persisted method commits the tell with its result.
-        if (tell && !(method.rpc().persisted() && options.key() == null && turn != null && turn.message() != null)) {
+        if (tell && !(method.rpc().persisted() && given == null && turn != null && turn.message() != null)) {
             service.contexts().noteDirectCall("tell");
         }
         if (!tell || !method.rpc().persisted()) {
@@ -204,8 +204,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
                     new InboxCommand.Call(address, method.name(), recorded.arguments(), callers, 0, context);
             return service.direct().call(shard, call, method, tell, options.timeout());
         }
-        String key =
-                options.key() == null && turn != null && !tell ? turn.nextKey(address, method.name()) : options.key();
+        String key = given == null && turn != null && !tell ? turn.nextKey(address, method.name()) : given;
         InboxCommand.Enqueue enqueue = new InboxCommand.Enqueue(
                 "",
                 new InboxCommand.Call(
@@ -228,7 +227,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
                 : service.stored().call(shard, enqueue, key, method, options.timeout(), id -> {
                     // Marks the reply for removal when the calling method ends, unless the application has chosen the
                     // idempotency key. A reply under such a key must stay.
-                    if (turn != null && options.key() == null) {
+                    if (turn != null && given == null) {
                         turn.called(id);
                     }
                 });

@@ -7,6 +7,7 @@ import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.RequestKey;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -110,6 +111,12 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     /** Writes a command as a caller, without a leader's fencing token, and waits for its reply. */
     public R call(ShardId shard, C command, WriteOptions options) {
         return call(shard, command, null, options);
+    }
+
+    /** Writes a command as the write of the caller's block, which {@link RequestKey} knows by {@code name}. */
+    public R write(String name, ShardId shard, C command) {
+        return RequestKey.write(
+                name, null, key -> call(shard, command, options().withIdempotencyKey(key)));
     }
 
     /** Like the other {@code call}, with a context that may differ when the call is repeated. */

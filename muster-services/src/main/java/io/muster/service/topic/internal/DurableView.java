@@ -100,8 +100,7 @@ record DurableView<T>(Supplier<TopicModule.Running> running, TopicTables tables,
     @Override
     public void retain(Retention retention) {
         var retain = new TopicCommand.Retain(name, type.name(), Objects.requireNonNull(retention, "retention"));
-        RequestKey.run("the retention of '" + name + "'", () -> group().call(retain, RequestKey.next(group().options()))
-                .orThrow());
+        group().write("the retention of '" + name + "'", retain).orThrow();
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.muster.OverloadedException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Evictable;
-import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
@@ -249,8 +248,6 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
     }
 
     private void call(TopicCommand command) {
-        var group = running().group;
-        RequestKey.run("a change to a topic", () -> group.call(command, RequestKey.next(group.options()))
-                .orThrow());
+        running().group.write("a change to a topic", command).orThrow();
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.service.topic.internal;
 
+import io.muster.Consistency;
 import io.muster.IdempotencyConflictException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
@@ -32,7 +33,7 @@ final class TopicSpace {
     private final SizeLimit limit;
     private final ServiceQuery<Need, Room> room;
     private final ServiceQuery<Need, Long> wait;
-    private final ServiceQuery<Need, Boolean> backlog;
+    private final ServiceQuery<Need, String> lacking;
 
     /** The bytes that a client may publish before it asks for the usage again. */
     private final AtomicLong credit = new AtomicLong();
@@ -58,7 +59,7 @@ final class TopicSpace {
         this.limit = new SizeLimit(group.node(), ServiceKeys.TOPICS_MAX_BYTES, tables::bytes);
         this.room = ServiceQuery.declare(group, "room", Need.class, Room.class, this::roomFor);
         this.wait = ServiceQuery.declare(group, "wait", Need.class, Long.class, this::millisUntilRoom);
-        this.backlog = ServiceQuery.declare(group, "backlog", Need.class, Boolean.class, this::exceedsRetention);
+        this.lacking = ServiceQuery.declare(group, "lacking", Need.class, String.class, this::exceededLimit);
         FormerSpaceQueries.serve(group);
         group.serveStoredReplies();
     }
@@ -99,11 +100,10 @@ final class TopicSpace {
         TopicReply reply = group.call(publish, group.options().withIdempotencyKey(first));
         while (reply.kind() == TopicReply.Kind.FULL) {
             String key = RequestKey.next();
-            TopicReply earlier = group.stored(key).orElse(null);
-            if (earlier == null) {
+            reply = group.stored(key).orElse(null);
+            if (reply == null) {
                 return refusal != null ? refusal : publishAgain(key, publish, need);
             }
-            reply = earlier;
         }
         return reply;
     }
@@ -123,29 +123,38 @@ final class TopicSpace {
     }
 
     private @Nullable TopicReply foreseenRefusal(Need need) {
-        if (AcceptedWork.consumes(need.topic())) {
-            return null;
-        }
         try {
-            if (backlog.peek(need).orElse(false) && backlog.get(need)) {
-                return TopicReply.refused(
-                        TopicReply.Kind.FULL,
-                        "topic '" + need.topic() + "' (its retention is reached; its consumers must catch up)");
-            }
+            String exceeded =
+                    AcceptedWork.consumes(need.topic()) || lacking.peek(need).isEmpty()
+                            ? null
+                            : lacking.read(Consistency.LINEARIZABLE, need);
+            return exceeded == null ? refusal(need) : TopicReply.refused(TopicReply.Kind.FULL, exceeded);
         } catch (ServiceException olderLeader) {
             return refusal(need);
         }
-        return refusal(need);
     }
 
-    /** Returns whether the messages that a topic must keep leave no room within its retention. */
-    private boolean exceedsRetention(Need need) {
+    /** Names the limit within which the messages that must be kept leave no room, or returns null. */
+    private @Nullable String exceededLimit(Need need) {
         TopicTables.Topic topic = tables.topics.find(need.topic());
-        return topic != null
-                && topic.retention().policy() != Retention.Policy.TRIM
-                && need.bytes() <= topic.retention().maxBytes()
-                && topic.bytes() - tables.unneeded(need.topic()) + need.bytes()
-                        > topic.retention().maxBytes();
+        Retention retention = topic == null ? Retention.DEFAULT : topic.retention();
+        if (need.bytes() > retention.maxBytes()) {
+            return null;
+        }
+        long backlog = topic == null ? 0 : topic.bytes() - tables.unneeded(need.topic());
+        long trimmed = retention.policy() == Retention.Policy.TRIM ? backlog : 0;
+        if (backlog - trimmed + need.bytes() > retention.maxBytes()) {
+            return "topic '" + need.topic() + "' (its retention is reached; its consumers must catch up)";
+        }
+        long excess = tables.bytes() - trimmed + need.bytes() - ceiling();
+        return excess > 0
+                        && excess
+                                > tables.topics.rows().keySet().stream()
+                                        .mapToLong(tables::unneeded)
+                                        .sum()
+                        && !(limit.isDerived() && roomFor(need).reserved())
+                ? limit.describe(ceiling())
+                : null;
     }
 
     /**

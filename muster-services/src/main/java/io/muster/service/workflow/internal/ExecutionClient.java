@@ -139,7 +139,7 @@ class ExecutionClient implements WorkflowExecution {
         WorkflowThread.forbid("Workflows");
         Bytes encoded = client.encodeSignal(name, value, idempotencyKey);
         StoredExecution target = arrived(false);
-        var unused = RequestKey.write("the signal '" + name + "' to " + key, idempotencyKey, once -> {
+        RequestKey.write("the signal '" + name + "' to " + key, idempotencyKey, once -> {
             target.signal(name, encoded, once);
             return true;
         });
@@ -159,12 +159,9 @@ class ExecutionClient implements WorkflowExecution {
 
     Bytes ask(String name, Object value, @Nullable String idempotencyKey, Duration limit)
             throws InterruptedException, TimeoutException {
-        if (idempotencyKey != null) {
-            return askOnce(name, value, idempotencyKey, limit);
-        }
         try {
             return RequestKey.<Bytes, Exception>write(
-                    "the request '" + name + "' to " + key, () -> askOnce(name, value, RequestKey.next(), limit));
+                    "the request '" + name + "' to " + key, idempotencyKey, once -> askOnce(name, value, once, limit));
         } catch (InterruptedException | TimeoutException | RuntimeException e) {
             throw e;
         } catch (Exception e) {
@@ -323,7 +320,10 @@ class ExecutionClient implements WorkflowExecution {
         if (!execution.takesRequestKey()) {
             RequestKey.refuse(name);
         }
-        RequestKey.run(name, () -> call.accept(execution));
+        RequestKey.write(name, () -> {
+            call.accept(execution);
+            return true;
+        });
     }
 
     @Override

@@ -96,8 +96,7 @@ public final class WorkflowClient implements Workflows {
         if (key != null && !Starts.replaces(options.ifClosed())) {
             return new Handle<>(this, type, key, starts.start(type, key, false, input, options, null));
         }
-        return RequestKey.write("the start of " + type.name() + (key == null ? "" : "/" + key), () -> {
-            String once = RequestKey.next();
+        return RequestKey.write("the start of " + type.name() + (key == null ? "" : "/" + key), null, once -> {
             // A repetition must reach the same shard.
             String name = key != null ? key : once == null ? starts.newKey() : hashed(once);
             return new Handle<O>(
@@ -126,8 +125,8 @@ public final class WorkflowClient implements Workflows {
         StoredStart start = starts().prepare(job, argument, replacing);
         // A start that an earlier write has requested must not arrive after this call.
         new ExecutionClient(this, job.name(), key).awaitArrival(true);
-        WorkflowEngine.Launched launched = RequestKey.write("the start of " + job.name() + "/" + key, () -> {
-            String once = scoped(RequestKey.next(), job, key);
+        WorkflowEngine.Launched launched = RequestKey.write("the start of " + job.name() + "/" + key, null, request -> {
+            String once = scoped(request, job, key);
             return starts().once(job, key, start.input(), once, () -> engine().reschedule(key, start, once));
         });
         return new Handle<@Nullable Void>(this, job, key, launched);

@@ -8,7 +8,6 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
-import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.job.JobType;
@@ -219,9 +218,7 @@ public final class StoredScheduleClient implements StoredSchedules {
     }
 
     private ScheduleCommand.Reply call(String name, ScheduleCommand command) {
-        ScheduleCommand.Reply reply = RequestKey.write(
-                "a change to the schedule '" + name + "'",
-                () -> client.call(shard(name), command, RequestKey.next(client.options())));
+        ScheduleCommand.Reply reply = client.write("a change to the schedule '" + name + "'", shard(name), command);
         if (reply == ScheduleCommand.Reply.UNKNOWN && !(command instanceof ScheduleCommand.Delete)) {
             throw new ServiceException(
                     ServiceCodes.NO_SUCH_SCHEDULE,

@@ -154,7 +154,7 @@ public final class JournalEngine implements WorkflowEngine {
 
     /** Writes a command, with the key of the request if the caller has claimed one. */
     void call(RunKey key, JournalCommand command) {
-        call(key, shard(key), command, RequestKey.next(client.options()));
+        call(key, shard(key), command, client.options().withIdempotencyKey(RequestKey.next()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
@@ -35,7 +36,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The calls on one execution of the built-in engine. They read and write the shard of its key. */
@@ -122,10 +122,13 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             if (idempotencyKey != null && idempotencyKey.equals(room.firstSignalKey())) {
                 return;
             }
-            UUID runId = room.runId();
             WriteOptions options = client.options();
             if (idempotencyKey != null) {
-                String text = runId + "/" + round + "/" + idempotencyKey;
+                // A request may be repeated after another run has replaced the one that got its signal.
+                String run = RequestKey.isOpen()
+                        ? key.type() + "\0" + key.key()
+                        : room.runId().toString();
+                String text = run + "/" + round + "/" + idempotencyKey;
                 byte[] scoped = Bytes.sha256(text.getBytes(StandardCharsets.UTF_8));
                 options = options.withIdempotencyKey("signal/" + HexFormat.of().formatHex(scoped, 0, 16));
             }
