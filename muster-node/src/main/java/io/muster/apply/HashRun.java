@@ -72,7 +72,8 @@ final class HashRun {
         ByteBuffer chunk = ByteBuffer.allocate(Math.min(size, CHUNK) * Long.BYTES);
         forEach(hash -> {
             if (!chunk.putLong(hash).hasRemaining()) {
-                out.binary(chunk.clear().array());
+                out.binary(chunk.array());
+                chunk.clear();
             }
         });
         if (chunk.position() > 0) {
