@@ -1,10 +1,10 @@
 package io.muster.example;
 
+import io.muster.cdi.IdempotentWrite;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.json.JsonObject;
 import jakarta.ws.rs.GET;
-import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -30,7 +30,7 @@ public class BankResource {
     @Path("/accounts/{id}")
     public Response open(@PathParam("id") String id, @Nullable String text) {
         long balance = Rest.number(Rest.body(text), "balance", 0);
-        return Rest.write(null, () -> bank.open(id, balance))
+        return Rest.write(() -> bank.open(id, balance))
                 ? Rest.json(201, "id", id, "balance", balance)
                 : Rest.json(409, "message", "account \"" + id + "\" already exists");
     }
@@ -44,15 +44,16 @@ public class BankResource {
                 .orElseGet(() -> Rest.json(404, "message", "no account \"" + id + "\""));
     }
 
-    /** Transfers money. Requests with the same idempotency key are applied once. */
+    /** Transfers money. Requests with the same {@code Idempotency-Key} are applied once. */
     @POST
     @Path("/transfers")
-    public Response transfer(@Nullable String text, @HeaderParam("Idempotency-Key") @Nullable String key) {
+    @IdempotentWrite
+    public Response transfer(@Nullable String text) {
         JsonObject body = Rest.body(text);
         String from = Rest.string(body, "from");
         String to = Rest.string(body, "to");
         long amount = Rest.number(body, "amount", 1);
-        return Rest.json(200, "ok", Rest.write(key, () -> bank.transfer(from, to, amount)));
+        return Rest.json(200, "ok", Rest.write(() -> bank.transfer(from, to, amount)));
     }
 
     /** Returns the sum of all balances. */

@@ -1,9 +1,9 @@
 package io.muster.example;
 
+import io.muster.cdi.IdempotentWrite;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
-import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -23,20 +23,18 @@ public class CounterResource {
         this.counters = counters;
     }
 
-    /** Adds to a counter. Requests with the same idempotency key are applied once. */
+    /** Adds to a counter. Requests with the same {@code Idempotency-Key} are applied once. */
     @POST
     @Path("/add")
-    public Response add(
-            @PathParam("name") String name,
-            @QueryParam("delta") @Nullable String delta,
-            @HeaderParam("Idempotency-Key") @Nullable String key) {
+    @IdempotentWrite
+    public Response add(@PathParam("name") String name, @QueryParam("delta") @Nullable String delta) {
         long number;
         try {
             number = Long.parseLong(delta == null ? "" : delta);
         } catch (NumberFormatException wrong) {
             throw Rest.bad("delta must be a whole number, not " + delta);
         }
-        return Rest.json(200, "value", Rest.write(key, () -> counters.add(name, number)));
+        return Rest.json(200, "value", Rest.write(() -> counters.add(name, number)));
     }
 
     /** Reads a counter. */

@@ -50,14 +50,12 @@ final class Rest {
         return new BadRequestException(json(400, "message", message));
     }
 
-    /** Runs a write, at most once per idempotency key if one is given. An overflow or an invalid key yields 400. */
-    static <T> T write(@Nullable String key, Supplier<T> write) {
+    /** Runs a write, and answers 400 if a number would overflow. */
+    static <T> T write(Supplier<T> write) {
         try {
-            return CallOptions.optionalKey(key).call(write::get);
+            return write.get();
         } catch (ArithmeticException overflow) {
             throw bad("a number would overflow; nothing was changed");
-        } catch (IllegalArgumentException wrong) {
-            throw bad("Idempotency-Key: " + wrong.getMessage());
         }
     }
 

@@ -101,12 +101,12 @@ class ClusterIT {
         assertEquals(
                 "5",
                 one.http()
-                        .post("/counters/k/add?delta=5", "text/plain", "", "key-1")
+                        .post("/counters/k/add?delta=5", "text/plain", "", RequestKeys.of("key-1"))
                         .field("value"));
         assertEquals(
                 "5",
                 other.http()
-                        .post("/counters/k/add?delta=5", "text/plain", "", "key-1")
+                        .post("/counters/k/add?delta=5", "text/plain", "", RequestKeys.of("key-1"))
                         .field("value"));
         assertEquals(
                 400,
@@ -143,10 +143,15 @@ class ClusterIT {
                         .code());
         String transfer = "{\"from\":\"x\",\"to\":\"y\",\"amount\":7}";
         assertEquals(
-                "true", one.http().post("/bank/transfers", json, transfer, "t1").field("ok"));
+                "true",
+                one.http()
+                        .post("/bank/transfers", json, transfer, RequestKeys.of("t1"))
+                        .field("ok"));
         assertEquals(
                 "true",
-                other.http().post("/bank/transfers", json, transfer, "t1").field("ok"));
+                other.http()
+                        .post("/bank/transfers", json, transfer, RequestKeys.of("t1"))
+                        .field("ok"));
         assertEquals(
                 "false",
                 other.http().post("/bank/transfers", json, transfer, "").field("ok"));

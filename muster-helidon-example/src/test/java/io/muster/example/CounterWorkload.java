@@ -31,7 +31,7 @@ final class CounterWorkload implements Workload {
     public void step(Caller caller) {
         long number = next.getAndIncrement();
         String counter = "c" + number / ADDITIONS_PER_COUNTER;
-        String key = "add-" + number;
+        String key = RequestKeys.of("add-" + number);
         long delta = caller.random().nextLong(1, 10);
         String path = "/counters/" + counter + "/add?delta=" + delta;
         Recorder.Call call = recorder.call(caller.number(), "add-and-get", counter, Long.toString(delta));

@@ -36,10 +36,13 @@ class KilledUpgradeIT {
 
     private final Load puts = new Load((client, round) -> client.put("/kv/key" + round, "value" + round));
     private final Load appends = new Load(KilledUpgradeIT::append);
-    private final Load additions =
-            new Load((client, round) -> client.post("/counters/sum/add?delta=1", TEXT, "", "add" + round));
+    private final Load additions = new Load(
+            (client, round) -> client.post("/counters/sum/add?delta=1", TEXT, "", RequestKeys.of("add" + round)));
     private final Load transfers = new Load((client, round) -> client.post(
-            "/bank/transfers", JSON, "{\"from\":\"rich\",\"to\":\"poor\",\"amount\":1}", "transfer" + round));
+            "/bank/transfers",
+            JSON,
+            "{\"from\":\"rich\",\"to\":\"poor\",\"amount\":1}",
+            RequestKeys.of("transfer" + round)));
     private final List<Load> loads = List.of(puts, appends, additions, transfers);
     private volatile boolean loading = true;
 

@@ -30,8 +30,8 @@ final class SessionWorkload implements Workload {
         Client client = clients.computeIfAbsent(caller.number(), number -> new Client());
         String path = "/counters/session-" + caller.number();
         String key = "session-" + caller.number() + "-" + ++client.written;
-        Answer added =
-                caller.insist(node -> node.in(client.session).post(path + "/add?delta=1", "text/plain", "", key));
+        Answer added = caller.insist(
+                node -> node.in(client.session).post(path + "/add?delta=1", "text/plain", "", RequestKeys.of(key)));
         Scene.demand(added.field("value").equals(Long.toString(client.written)), key + " was answered with " + added);
         Answer seen = caller.readElsewhere(node -> node.in(client.session).get(path + "?consistency=session"));
         Scene.demand(

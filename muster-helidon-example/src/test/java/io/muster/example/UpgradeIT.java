@@ -298,7 +298,8 @@ class UpgradeIT {
     /** Writes to a counter of a bean and reads it, through one process. */
     private void count(NodeProcess node, String name, int round) {
         String path = "/counters/" + name;
-        Answer written = call(200, any -> node.http().post(path + "/add?delta=1", "text/plain", "", name + round));
+        Answer written = call(
+                200, any -> node.http().post(path + "/add?delta=1", "text/plain", "", RequestKeys.of(name + round)));
         assertEquals(Integer.toString(round + 1), written.field("value"));
         Answer read = call(200, any -> node.http().get(path));
         assertEquals(written.field("value"), read.field("value"));

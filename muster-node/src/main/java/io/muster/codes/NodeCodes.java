@@ -19,6 +19,7 @@ public final class NodeCodes {
     public static final String REENTRANT_CALL = "MUSTER-0114";
     public static final String ALREADY_APPLIED = "MUSTER-0118";
     public static final String WRITE_WITHOUT_KEY = "MUSTER-0119";
+    public static final String MALFORMED_KEY = "MUSTER-0121";
 
     // Storage
     public static final String DISK_FULL = "MUSTER-0201";

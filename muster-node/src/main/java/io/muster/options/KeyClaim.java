@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /** The idempotency key or command id of a block, which goes to the block's only write. Thread-safe. */
 public final class KeyClaim {
     private final OptionScope.Options options;
+    private final @Nullable RequestWrites request;
+    private final @Nullable RuntimeException refusal;
 
     // Guarded by this.
     private @Nullable String takenBy;
@@ -15,8 +17,20 @@ public final class KeyClaim {
 
     private volatile @Nullable Future<?> end;
 
-    KeyClaim(OptionScope.Options options) {
+    KeyClaim(OptionScope.Options options, @Nullable RequestWrites request, @Nullable RuntimeException refusal) {
         this.options = options;
+        this.request = request;
+        this.refusal = refusal;
+    }
+
+    /** Returns a claim that answers every write with an exception. */
+    public static KeyClaim refusing(RuntimeException refusal) {
+        return new KeyClaim(OptionScope.Options.of(null), null, refusal);
+    }
+
+    @Nullable
+    RequestWrites request() {
+        return request;
     }
 
     /** Returns the key, or null. */
@@ -35,6 +49,9 @@ public final class KeyClaim {
      * @throws IllegalStateException if the write is refused
      */
     public synchronized void take(String write) {
+        if (refusal != null) {
+            throw refusal;
+        }
         if (held || (takenBy != null && !takenBy.equals(write))) {
             throw new IllegalStateException(this + " covers one write and was used for " + takenBy + ", so " + write
                     + " was not sent. Combine both in one write or in a workflow, give each its own key, or call one"
@@ -75,7 +92,7 @@ public final class KeyClaim {
     }
 
     synchronized KeyClaim copy() {
-        KeyClaim copy = new KeyClaim(options);
+        KeyClaim copy = new KeyClaim(options, request, refusal);
         copy.takenBy = takenBy;
         copy.held = held;
         return copy;
@@ -83,6 +100,9 @@ public final class KeyClaim {
 
     @Override
     public String toString() {
+        if (request != null || refusal != null) {
+            return "the key of a request with @IdempotentWrite";
+        }
         return key() == null ? "the command id " + id() : "the key '" + key() + "'";
     }
 }

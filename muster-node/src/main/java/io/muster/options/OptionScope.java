@@ -44,19 +44,29 @@ public record OptionScope(Options options, @Nullable KeyClaim claim) {
             @Nullable Consistency level,
             @Nullable Duration maxStaleness,
             boolean keyAlone,
-            Coverage coverage) {}
+            Coverage coverage) {
+        static Options of(@Nullable String key) {
+            return new Options(key, null, null, null, null, false, Coverage.BLOCK);
+        }
+    }
 
     /** Returns the scope of a block that begins on this thread. */
     public static OptionScope of(Options options) {
         if (options.key != null || options.id != null) {
-            return new OptionScope(options, new KeyClaim(options));
+            return new OptionScope(options, new KeyClaim(options, null, null));
         }
         return new OptionScope(options, options.coverage == Coverage.NONE ? null : claimOf(current()));
     }
 
-    /** Returns the scope of the calling thread, or null. */
+    /** Returns the scope of a resource method. */
+    public static OptionScope ofRequest(KeyClaim claim) {
+        return new OptionScope(Options.of(null), claim);
+    }
+
+    /** Returns the scope of the calling thread, or else that of its request, or null. */
     public static @Nullable OptionScope current() {
-        OptionScope scope = CURRENT.get();
+        OptionScope own = CURRENT.get();
+        OptionScope scope = own == null ? RequestWrites.activeBlock() : own;
         // The dependents of deferred work run on the thread that completes it, but are not a part of the block.
         return scope != null && scope.claim != null && scope.claim.hasEnded() ? null : scope;
     }

@@ -102,7 +102,7 @@ public class MusterExtension implements Extension {
     public static List<Class<?>> beans(Addon addon) {
         List<Class<?>> beans = new ArrayList<>(
                 List.of(CallerInterceptor.class, RouterInterceptor.class, CallDispatcher.class, NodeProducers.class));
-
+        beans.addAll(List.of(RequestBlockInterceptor.class, RequestBlockInterceptor.Resuming.class));
         beans.addAll(addon.beans());
         beans.addAll(OptionalBeans.present());
         return beans;

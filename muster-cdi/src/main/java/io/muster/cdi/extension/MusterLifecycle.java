@@ -25,7 +25,6 @@ import io.muster.cdi.extension.routing.CallerSessions;
 import io.muster.cdi.extension.validation.checks.LocalValueCheck;
 import io.muster.cdi.extension.validation.flow.ReadAnalysis;
 import io.muster.config.ClusterName;
-import io.muster.read.ClientSession;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.Telemetry;
 import io.muster.status.LatencySource;
@@ -45,7 +44,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +96,7 @@ public final class MusterLifecycle {
             Addon.Deployed services,
             BeanManager container,
             InjectionTargets targets,
-            Contextual<? extends Supplier<ClientSession>> requestSession) {
+            Contextual<? extends CallerSessions.Request> requestSession) {
         this.targets = targets;
         this.services = services;
         this.deployment = deployment;
@@ -392,6 +390,7 @@ public final class MusterLifecycle {
     /** Stops the node and destroys the replica instances. Does nothing if they are stopped or never started. */
     public synchronized void stop() {
         phase = ClusterStatus.Phase.STOPPING;
+        sessions.stop();
         MusterNode known = running;
         if (known != null) {
             try {

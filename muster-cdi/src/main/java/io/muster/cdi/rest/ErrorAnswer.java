@@ -7,6 +7,7 @@ import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.NotLeaderException;
 import io.muster.NotReadyException;
+import io.muster.Outcome;
 import io.muster.StorageException;
 import io.muster.codes.ServiceCodes;
 import io.muster.json.Json;
@@ -15,6 +16,7 @@ import io.muster.status.Redaction;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -31,6 +33,11 @@ import org.jspecify.annotations.Nullable;
 record ErrorAnswer(int status, Map<String, String> headers, String body) {
     private static final int SERVER_ERROR = 500;
     private static final int UNAVAILABLE = 503;
+    private static final int GATEWAY_TIMEOUT = 504;
+
+    /** Matches the body of a definite failure. The group is the code. */
+    private static final Pattern DEFINITE_BODY =
+            Pattern.compile("\\{\"code\":\"(MUSTER-\\d+)\",\"outcome\":\"DEFINITE\",.*", Pattern.DOTALL);
 
     /** The codes, besides those of status 500, whose messages repeat an exception of the application. */
     private static final Set<String> QUOTING = Set.of(ApplyHaltedException.CODE, ServiceCodes.WORKFLOW_FAILED);
@@ -50,12 +57,45 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
         if (failure instanceof NotLeaderException notLeader) {
             notLeader.leaderId().ifPresent(leader -> headers.put("Muster-Leader", leader));
         }
+        return new ErrorAnswer(
+                status, headers, body(failure.code(), failure.outcome().name(), message(failure), failure.commandId()));
+    }
+
+    /** Returns the body for a request that was refused before any call. */
+    static String ofBadRequest(String code, String text) {
+        return body(code, Outcome.DEFINITE.name(), code + " " + text, Optional.empty());
+    }
+
+    private static String body(String code, String outcome, String message, Optional<CommandId> id) {
         Map<String, @Nullable Object> body = new LinkedHashMap<>();
-        body.put("code", failure.code());
-        body.put("outcome", failure.outcome().name());
-        body.put("message", message(failure));
-        body.put("commandId", failure.commandId().map(CommandId::toString));
-        return new ErrorAnswer(status, headers, Json.write(body));
+        body.put("code", code);
+        body.put("outcome", outcome);
+        body.put("message", message);
+        body.put("commandId", id.map(CommandId::toString));
+        return Json.write(body);
+    }
+
+    /**
+     * Returns the status and the body that replace those of a definite failure, because its request has made other
+     * writes. It is empty for any other response.
+     */
+    static Optional<ErrorAnswer> afterWrites(int status, String body, Outcome withKey, Outcome withoutKey) {
+        Matcher definite = DEFINITE_BODY.matcher(body);
+        Outcome earlier = withoutKey == Outcome.DEFINITE ? withKey : withoutKey;
+        if (earlier == Outcome.DEFINITE || !definite.matches()) {
+            return Optional.empty();
+        }
+        boolean applied = earlier == Outcome.APPLIED;
+        String outcome = applied ? "PARTIAL" : Outcome.UNKNOWN.name();
+        if (status != UNAVAILABLE || withoutKey == Outcome.DEFINITE) {
+            return Optional.of(new ErrorAnswer(status, Map.of(), body.replaceFirst("DEFINITE", outcome)));
+        }
+        // The failure's own message would advise a retry.
+        String code = definite.group(1);
+        String message = code + " a call has failed after a write of this request that "
+                + (applied ? "was" : "may have been") + " applied. A repetition would apply that write again";
+        return Optional.of(new ErrorAnswer(
+                applied ? SERVER_ERROR : GATEWAY_TIMEOUT, Map.of(), body(code, outcome, message, Optional.empty())));
     }
 
     /** Returns whether the message of a failure may quote the application, and so stays out of the response. */

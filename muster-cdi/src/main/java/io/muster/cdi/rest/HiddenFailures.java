@@ -13,6 +13,11 @@ final class HiddenFailures {
 
     private HiddenFailures() {}
 
+    /** Logs the body that an answer had before {@link ErrorAnswer#afterWrites} changed its status. */
+    static void logReplaced(int status, String body) {
+        LOG.log(Level.WARNING, "a request that has written was answered with status " + status + " for " + body);
+    }
+
     static void log(MusterException failure) {
         if (!ErrorAnswer.isHidden(failure)) {
             return;

@@ -16,7 +16,6 @@ import jakarta.ws.rs.core.SecurityContext;
 import jakarta.ws.rs.core.StreamingOutput;
 import jakarta.ws.rs.core.UriInfo;
 import java.io.InputStream;
-import java.security.Principal;
 import java.util.Objects;
 
 /**
@@ -66,9 +65,7 @@ public class ManagementResource {
 
     private Response answer(
             String method, String route, UriInfo uri, HttpHeaders headers, SecurityContext security, InputStream body) {
-        Principal user = security.getUserPrincipal();
-        // Helidon gives an unauthenticated caller this principal, and fails when asked for its roles.
-        String name = user == null || "<ANONYMOUS>".equals(user.getName()) ? null : user.getName();
+        String name = HeaderKey.user(security);
         String query = Objects.requireNonNullElse(uri.getRequestUri().getRawQuery(), "");
         ApiResponse answer = runtime.management()
                 .handle(new ApiRequest(

@@ -1,23 +1,37 @@
 package io.muster.cdi.rest;
 
 import io.muster.MusterConfig;
+import io.muster.cdi.IdempotentWrite;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.routing.RequestSession;
+import io.muster.codes.DeploymentErrors;
+import io.muster.options.RequestWrites;
 import io.muster.read.ClientSession;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Any;
+import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerRequestFilter;
 import jakarta.ws.rs.container.ContainerResponseContext;
 import jakarta.ws.rs.container.ContainerResponseFilter;
+import jakarta.ws.rs.container.ResourceInfo;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Cookie;
 import jakarta.ws.rs.core.SecurityContext;
 import jakarta.ws.rs.ext.Provider;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Carries a client's session in the {@code Muster-Session} header or cookie, as selected by
  * {@code muster.session.http}. A client that sends back the last value it received reads its own writes and never sees
  * older state, whichever member answers.
+ *
+ * <p>It also supplies the key for {@link IdempotentWrite}, and keeps {@link MusterExceptionMapper} from inviting the
+ * repetition of a request that has written without a key.
  *
  * <p>Runtimes that scan for providers find this class. An application that lists its classes must list this one too.
  */
@@ -28,29 +42,44 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
     public static final String NAME = "Muster-Session";
 
     private static final String PROPERTY = "io.muster.session";
+    private static final String WRITES = "io.muster.writes";
 
     private final RequestSession sessions;
     private final MusterConfig.SessionText carrier;
+    private final Predicate<Class<?>> isBean;
+
+    @Context
+    @Nullable
+    ResourceInfo resource;
 
     /** For container proxies only. Jakarta REST requires a provider to have a public constructor. */
     @SuppressWarnings("NullAway") // a proxy never reads the fields
     public SessionFilter() {
         this.sessions = null;
         this.carrier = null;
+        this.isBean = null;
     }
 
     @Inject
-    SessionFilter(RequestSession sessions, MusterConfig config) {
-        this(sessions, config.sessions().http());
+    SessionFilter(RequestSession sessions, MusterConfig config, BeanManager container) {
+        this(sessions, config.sessions().http(), type -> !container
+                .getBeans(type, Any.Literal.INSTANCE)
+                .isEmpty());
     }
 
-    SessionFilter(RequestSession sessions, MusterConfig.SessionText carrier) {
+    SessionFilter(RequestSession sessions, MusterConfig.SessionText carrier, Predicate<Class<?>> isBean) {
+        this.isBean = isBean;
         this.sessions = sessions;
         this.carrier = carrier;
     }
 
     @Override
     public void filter(ContainerRequestContext request) {
+        checkIntercepted();
+        // The key is derived when the method begins, because a later filter may set the principal.
+        RequestWrites writes = new RequestWrites(() -> HeaderKey.of(request));
+        request.setProperty(WRITES, writes);
+        sessions.track(writes);
         if (carrier != MusterConfig.SessionText.OFF) {
             String sessionText = sessionText(request);
             // as long as it was not taken; a request that was refused before it came here has none, and keeps its
@@ -58,6 +87,22 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
             request.setProperty(PROPERTY, "");
             // kept for the answer, which may leave on a thread that belongs to no request
             request.setProperty(PROPERTY, sessions.resume(sessionText == null ? "" : sessionText));
+        }
+    }
+
+    /** Refuses an annotated resource that is no bean. It has no interceptors, and the deployment may not see it. */
+    private void checkIntercepted() {
+        Method method = resource == null ? null : resource.getResourceMethod();
+        Class<?> type = resource == null ? null : resource.getResourceClass();
+        if (method != null
+                && type != null
+                && (method.isAnnotationPresent(IdempotentWrite.class)
+                        || type.isAnnotationPresent(IdempotentWrite.class))
+                && ClassMembers.hierarchy(type)
+                        .filter(method.getDeclaringClass()::isAssignableFrom)
+                        .noneMatch(isBean)) {
+            throw new IllegalStateException(DeploymentErrors.NO_RESOURCE_METHOD + " " + type.getSimpleName()
+                    + " has @IdempotentWrite, but is no CDI bean. Give it a scope, such as @RequestScoped");
         }
     }
 
@@ -71,6 +116,12 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
 
     @Override
     public void filter(ContainerRequestContext request, ContainerResponseContext response) {
+        if (request.getProperty(WRITES) instanceof RequestWrites writes
+                && response.getEntity() instanceof String body) {
+            // Not in the mapper, which may run on a thread that belongs to no request.
+            ErrorAnswer.afterWrites(response.getStatus(), body, writes.withKey(), writes.withoutKey())
+                    .ifPresent(answer -> replace(response, body, answer));
+        }
         Object known = request.getProperty(PROPERTY);
         if (carrier == MusterConfig.SessionText.OFF || known == null) {
             return;
@@ -84,6 +135,15 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
             // a session that was refused has no text: its cookie goes, else the next request would fail as well
             response.getHeaders().add("Set-Cookie", cookie(text, request.getSecurityContext()));
         }
+    }
+
+    private static void replace(ContainerResponseContext response, String body, ErrorAnswer answer) {
+        if (answer.status() != response.getStatus()) {
+            HiddenFailures.logReplaced(answer.status(), body);
+            response.setStatus(answer.status());
+            List.of("Retry-After", "Muster-Leader", "Muster-Command-Id").forEach(response.getHeaders()::remove);
+        }
+        response.setEntity(answer.body());
     }
 
     private static String cookie(String text, @Nullable SecurityContext security) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.muster.AlreadyAppliedException;
 import io.muster.ApplicationFailedException;
 import io.muster.ApplyHaltedException;
 import io.muster.BackupException;
@@ -33,12 +34,15 @@ import io.muster.apply.WriteFailedException;
 import io.muster.cdi.Warnings;
 import io.muster.codes.ServiceCodes;
 import io.muster.node.call.VoidedWriteException;
+import io.muster.options.OptionScope;
+import io.muster.options.RequestWrites;
 import io.muster.read.SessionTokenException;
 import io.muster.read.StaleReadException;
 import io.muster.service.entity.DeadLetterException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +70,7 @@ class ErrorAnswerTest {
                 new Case(503, new StaleReadException("session", null, 7)),
                 new Case(400, new SessionTokenException("'x' is no session")),
                 new Case(409, new IdempotencyConflictException("k", ID)),
+                new Case(409, new AlreadyAppliedException(ID)),
                 new Case(413, new CommandRejectedException(CommandRejectedException.Reason.TOO_LARGE, "9 MiB", ID)),
                 new Case(400, new CommandRejectedException(CommandRejectedException.Reason.NOT_ENCODABLE, "x", ID)),
                 new Case(500, new ApplicationFailedException("a.B", "no")),
@@ -202,5 +207,28 @@ class ErrorAnswerTest {
         assertEquals(
                 "n2",
                 ErrorAnswer.of(new NotLeaderException("n2", null, ID)).headers().get("Muster-Leader"));
+    }
+
+    private static String afterWrites(MusterException failure, RequestWrites request) {
+        ErrorAnswer plain = ErrorAnswer.of(failure);
+        ErrorAnswer answer = ErrorAnswer.afterWrites(
+                        plain.status(), plain.body(), request.withKey(), request.withoutKey())
+                .orElse(plain);
+        return answer.status() + " " + answer.body().replaceAll(".*\"outcome\":\"(\\w+)\".*", "$1");
+    }
+
+    @Test
+    void anEarlierWriteOfTheRequestChangesADefiniteFailure() {
+        MusterException busy = new NoQuorumException("no leader", Duration.ofSeconds(1), null);
+        RequestWrites request = new RequestWrites(() -> null);
+        Consumer<Outcome> write = RequestWrites.track(OptionScope.ofRequest(request.claim()));
+        write.accept(Outcome.UNKNOWN);
+        assertEquals("504 UNKNOWN", afterWrites(busy, request));
+        write.accept(Outcome.DEFINITE);
+        assertEquals("503 DEFINITE", afterWrites(busy, request));
+        write.accept(Outcome.APPLIED);
+        assertEquals("500 PARTIAL", afterWrites(busy, request));
+        assertEquals("409 PARTIAL", afterWrites(new IdempotencyConflictException("k", null), request));
+        assertEquals("504 UNKNOWN", afterWrites(new CommandTimeoutException("no reply", null), request));
     }
 }

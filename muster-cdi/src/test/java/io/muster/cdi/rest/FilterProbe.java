@@ -18,7 +18,7 @@ public final class FilterProbe {
     private final SessionFilter filter;
 
     public FilterProbe(RequestSession sessions, MusterConfig.SessionText carrier) {
-        this.filter = new SessionFilter(sessions, carrier);
+        this.filter = new SessionFilter(sessions, carrier, type -> true);
     }
 
     /** Makes a request and returns the session of its answer, empty if it has none. */
@@ -33,7 +33,9 @@ public final class FilterProbe {
         });
         filter.filter(request);
         resource.run();
-        filter.filter(request, stub(ContainerResponseContext.class, (name, arguments) -> answer));
+        filter.filter(
+                request,
+                stub(ContainerResponseContext.class, (name, arguments) -> name.equals("getEntity") ? null : answer));
         Object text = answer.getFirst(SessionFilter.NAME);
         return text == null ? "" : text.toString();
     }

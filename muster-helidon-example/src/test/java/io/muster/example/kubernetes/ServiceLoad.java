@@ -3,6 +3,7 @@ package io.muster.example.kubernetes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.example.RequestKeys;
 import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
 import io.muster.testing.scale.Timeouts;
@@ -65,7 +66,9 @@ public final class ServiceLoad implements AutoCloseable {
 
     private void count(long round) {
         long value = number(
-                "value", pod -> pod.http("POST", "/counters/load/add?delta=1", "", "Idempotency-Key", "c" + round));
+                "value",
+                pod -> pod.http(
+                        "POST", "/counters/load/add?delta=1", "", "Idempotency-Key", RequestKeys.of("c" + round)));
         long before = counter.getAndSet(value);
         assertTrue(steps.contains(value - before), () -> "the counter went from " + before + " to " + value);
         assertEquals(value, number("value", pod -> pod.http("GET", "/counters/load", "")), "a read after the write");

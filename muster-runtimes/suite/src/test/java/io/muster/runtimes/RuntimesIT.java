@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -115,6 +116,7 @@ class RuntimesIT {
         servers.forEach(server -> assertEquals("true", server.call("startedBeforeWork", "-")));
         if (runtime != Platform.WELD) {
             data(one, two);
+            repeatedRequests(one, two);
         }
         servers.get(2).stop();
         saveDelta(two);
@@ -144,6 +146,7 @@ class RuntimesIT {
             Await.until("the standby; see " + standby.directory(), START, standby::ready);
             servers.forEach(server -> Parity.check(runtime, server));
             Parity.check(runtime, client);
+            repeatedRequests(client, standby);
             assertEquals(
                     List.of("FOLLOWER", "LEADER"),
                     servers.stream()
@@ -264,6 +267,27 @@ class RuntimesIT {
         assertTrue(past.contains("\"key\":\"glue\",\"value\":12"), past);
         String present = one.manage("export", "{}");
         assertTrue(present.contains("\"key\":\"glue\",\"value\":11") && present.contains("{\"end\":"), present);
+    }
+
+    private static void repeatedRequests(Server one, Server two) {
+        for (String path : List.of("/receipts", "/repeat/blocking", "/repeat/stage")) {
+            String key = UUID.randomUUID().toString();
+            Answer first = post(one, path, key);
+            assertEquals(200, first.code(), path + " " + first);
+            assertEquals(first, post(two, path, key), path);
+            assertEquals(400, post(two, path, "alice:k1").code(), path);
+            assertEquals(
+                    Integer.parseInt(first.body()) + 1,
+                    Integer.parseInt(post(two, path, "").body()),
+                    path);
+        }
+        Answer partial = post(one, "/repeat/partial", "");
+        assertEquals(500, partial.code());
+        assertEquals("PARTIAL", partial.field("outcome"));
+    }
+
+    private static Answer post(Server server, String path, String key) {
+        return new NodeClient(server.httpPort(), TIMEOUT).post(path, "text/plain", "", key);
     }
 
     private static void telemetry(Server one, Server two) {

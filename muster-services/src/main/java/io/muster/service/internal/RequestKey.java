@@ -61,7 +61,7 @@ public final class RequestKey {
         KeyClaim claim = claim();
         if (claim == null || isOpen()) {
             UnusedKeys.countWrite(OptionScope.current());
-            return call.run();
+            return WriteOutcomes.record(call);
         }
         if (claim.id() != null) {
             refuse(name);
@@ -72,7 +72,7 @@ public final class RequestKey {
                 .map(n -> derive(n + "/" + key))
                 .iterator());
         try {
-            return call.run();
+            return WriteOutcomes.record(call);
         } catch (Throwable e) {
             if (e instanceof MusterException known
                     ? known.outcome() != Outcome.APPLIED

@@ -1,19 +1,11 @@
 package io.muster.cdi.extension.lite;
 
-import io.muster.read.ClientSession;
+import io.muster.cdi.extension.routing.CallerSessions;
 import jakarta.enterprise.context.RequestScoped;
-import java.util.function.Supplier;
 
-/** Holds the session of one request. It is a bean, because a CDI Lite context accepts no other contextual. */
+/** Holds the state of one request. It is a bean, because a CDI Lite context accepts no other contextual. */
 @RequestScoped
-public class RequestState implements Supplier<ClientSession> {
-    private final ClientSession session = ClientSession.begin();
-
+public class RequestState extends CallerSessions.Request {
     /** Called by the container. */
     public RequestState() {}
-
-    @Override
-    public ClientSession get() {
-        return session;
-    }
 }

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.routing;
 
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
+import io.muster.options.RequestWrites;
 import io.muster.read.ClientSession;
 import io.muster.read.SessionToken;
 import jakarta.enterprise.context.spi.Context;
@@ -18,33 +19,39 @@ import org.jspecify.annotations.Nullable;
  * outside requests share one session.
  */
 public final class CallerSessions implements ClientSession, RequestSession {
-    /** Stores a session in the request context without being a bean. */
-    private static final class OfRequest implements Contextual<Supplier<ClientSession>> {
+    /** What Muster keeps in the context of a request. */
+    public static class Request {
+        private final ClientSession session = ClientSession.begin();
+        private volatile @Nullable RequestWrites writes;
+    }
+
+    /** Stores a request's state in the request context without being a bean. */
+    private static final class OfRequest implements Contextual<Request> {
         @Override
-        public Supplier<ClientSession> create(CreationalContext<Supplier<ClientSession>> context) {
-            ClientSession session = ClientSession.begin();
-            return () -> session;
+        public Request create(CreationalContext<Request> context) {
+            return new Request();
         }
 
         @Override
-        public void destroy(Supplier<ClientSession> session, CreationalContext<Supplier<ClientSession>> context) {
+        public void destroy(Request request, CreationalContext<Request> context) {
             context.release();
         }
     }
 
-    private final Contextual<? extends Supplier<ClientSession>> ofRequest;
+    private final Contextual<? extends Request> ofRequest;
     private final ClientSession shared = ClientSession.begin();
     private final BeanManager container;
     private final RequestContexts requests;
     private final Supplier<MusterNode> node;
+    private final Supplier<@Nullable RequestWrites> finder = this::writes;
+    private volatile boolean stopped;
 
     /** Returns a holder of the request's session for containers whose contexts accept any contextual. */
-    public static Contextual<Supplier<ClientSession>> withoutBean() {
+    public static Contextual<Request> withoutBean() {
         return new OfRequest();
     }
 
-    public CallerSessions(
-            BeanManager container, Contextual<? extends Supplier<ClientSession>> ofRequest, Supplier<MusterNode> node) {
+    public CallerSessions(BeanManager container, Contextual<? extends Request> ofRequest, Supplier<MusterNode> node) {
         this.ofRequest = ofRequest;
         this.container = container;
         this.requests = new RequestContexts(container);
@@ -59,12 +66,42 @@ public final class CallerSessions implements ClientSession, RequestSession {
 
     /** Forgets the tokens of the shared session and of the current request, because their cluster was replaced. */
     public void clear() {
+        stopped = false;
         List.of(shared, current()).forEach(session -> session.tokens().forEach(token -> session.forget(token.group())));
     }
 
     private @Nullable ClientSession own() {
         Context request = requests.current();
-        return request == null ? null : in(request, ofRequest).get();
+        return request == null ? null : state(request).session;
+    }
+
+    private Request state(Context request) {
+        return in(request, ofRequest);
+    }
+
+    private @Nullable RequestWrites writes() {
+        Context context = requests.current();
+        Request request = context == null ? null : context.get(ofRequest);
+        return request == null ? null : request.writes;
+    }
+
+    @Override
+    public void track(RequestWrites writes) {
+        Context request = requests.current();
+        if (request != null) {
+            state(request).writes = writes;
+            // Only now, so that the calls of an application without requests never look for one.
+            RequestWrites.register(finder);
+            if (stopped) {
+                stop();
+            }
+        }
+    }
+
+    /** Stops looking for requests in the container. */
+    public void stop() {
+        stopped = true;
+        RequestWrites.unregister(finder);
     }
 
     private <T> T in(Context request, Contextual<T> holder) {

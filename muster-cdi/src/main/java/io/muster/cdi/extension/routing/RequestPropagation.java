@@ -2,6 +2,7 @@ package io.muster.cdi.extension.routing;
 
 import io.muster.bytecode.Classes;
 import io.muster.cdi.extension.model.Roles;
+import io.muster.options.RequestWrites;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Optional;
@@ -40,6 +41,10 @@ final class RequestPropagation {
 
     /** Returns an executor that runs a task on the submitting thread, with the request of the current thread. */
     Executor capture() throws ReflectiveOperationException {
+        return RequestWrites.carrying(captureContext());
+    }
+
+    private Executor captureContext() throws ReflectiveOperationException {
         Object context = currentOfHelidon();
         if (context != null) {
             Method run = helidon.orElseThrow().getMethod("runInContext", helidonContext.orElseThrow(), Runnable.class);

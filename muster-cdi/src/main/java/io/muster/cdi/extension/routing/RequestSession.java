@@ -1,8 +1,9 @@
 package io.muster.cdi.extension.routing;
 
+import io.muster.options.RequestWrites;
 import io.muster.read.ClientSession;
 
-/** Gives a transport filter access to the session of the current request. */
+/** Gives a transport filter access to the session and the writes of the current request. */
 public interface RequestSession {
 
     /**
@@ -14,4 +15,7 @@ public interface RequestSession {
      * @throws IllegalStateException if the text is not empty and no request is active
      */
     ClientSession resume(String text);
+
+    /** Records the writes of the current request, if one is active. */
+    void track(RequestWrites writes);
 }

@@ -13,10 +13,12 @@ import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.options.KeyClaim;
 import io.muster.options.OptionScope;
+import io.muster.options.RequestWrites;
 import io.muster.options.UnusedKeys;
 import jakarta.interceptor.InvocationContext;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ public final class WriteInvocation {
 
     private final @Nullable OptionScope scope;
     private final @Nullable KeyClaim claim;
+    private final Consumer<Outcome> inRequest;
     private final String write;
     private final Duration timeout;
     private volatile @Nullable CommandId id;
@@ -50,6 +53,7 @@ public final class WriteInvocation {
     private WriteInvocation(@Nullable OptionScope scope, String write, Duration fallback) {
         this.scope = scope;
         this.claim = OptionScope.claimOf(scope);
+        this.inRequest = RequestWrites.track(scope);
         this.write = write;
         this.timeout = scope == null
                 ? fallback
@@ -114,6 +118,7 @@ public final class WriteInvocation {
             taken = true;
         }
         UnusedKeys.countWrite(scope);
+        inRequest.accept(Outcome.UNKNOWN);
         CommandId known = id;
         if (known == null) {
             known = group.newCommand();
@@ -139,6 +144,7 @@ public final class WriteInvocation {
      * retry then gets this result, instead of applying the write again.
      */
     void keep(CommandResult result) {
+        inRequest.accept(Outcome.APPLIED);
         returned = result;
         ambiguous = true;
         open = false;
@@ -155,6 +161,7 @@ public final class WriteInvocation {
 
     /** Records a result, so the next attempt is a new command. */
     void answered() {
+        inRequest.accept(Outcome.APPLIED);
         id = null;
         ambiguous = false;
         open = false;
@@ -177,6 +184,7 @@ public final class WriteInvocation {
         }
         open = false;
         if (failure.outcome() == Outcome.DEFINITE && (ambiguous || overlapped)) {
+            inRequest.accept(Outcome.UNKNOWN);
             MusterException unknown = new CommandTimeoutException(
                     "an earlier attempt of this call may be in the log; the last attempt failed with: "
                             + failure.getMessage(),
@@ -185,6 +193,7 @@ public final class WriteInvocation {
             unknown.addSuppressed(failure);
             return unknown;
         }
+        inRequest.accept(failure.outcome());
         return failure instanceof OverloadedException refusal ? withoutId(refusal) : failure;
     }
 

@@ -4,6 +4,7 @@ import io.muster.options.OptionScope;
 import io.muster.service.collection.Change;
 import io.muster.service.collection.ReplicatedMap;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.WriteOutcomes;
 import java.time.Duration;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -158,7 +159,9 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
         given(function);
         V present = get(key);
         V loaded = present == null ? function.apply(key) : null;
-        V other = loaded == null ? present : OptionScope.call(OptionScope.WITHOUT_KEY, () -> putIfAbsent(key, loaded));
+        V other = loaded == null
+                ? present
+                : OptionScope.call(OptionScope.WITHOUT_KEY, () -> WriteOutcomes.ignore(() -> putIfAbsent(key, loaded)));
         return other != null ? other : loaded;
     }
 

@@ -18,6 +18,7 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.WriteOutcomes;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import java.time.Instant;
@@ -186,7 +187,8 @@ final class EntityService implements ClusterEntities {
         boolean deleted = false;
         for (String group : shards.layout().groups()) {
             ShardId shard = shards.layout().locate(group, type, id);
-            Inboxes.Receipt receipt = shards.call(shard, new InboxCommand.DeleteState(address), shards.options());
+            Inboxes.Receipt receipt = WriteOutcomes.record(
+                    () -> shards.call(shard, new InboxCommand.DeleteState(address), shards.options()));
             if (receipt.equals(Inboxes.BUSY)) {
                 throw new ServiceException(
                         ServiceCodes.ENTITY_BUSY,
@@ -289,10 +291,11 @@ final class EntityService implements ClusterEntities {
                 throw new IllegalArgumentException(
                         "an id occurs twice, but a key counts once for each entity: use two keys");
             }
-            return new BulkTell(EntityService.this)
-                    .send(ids.stream()
-                            .map(id -> StoredTell.of(ref(id).key(key), tells.apply(id)))
-                            .toList());
+            List<StoredTell> all = ids.stream()
+                    .map(id -> StoredTell.of(ref(id).key(key), tells.apply(id)))
+                    .toList();
+            BulkTell bulk = new BulkTell(EntityService.this);
+            return key == null ? WriteOutcomes.record(() -> bulk.send(all)) : bulk.send(all);
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.WriteOutcomes;
 import io.muster.service.sharding.internal.ShardId;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationHandler;
@@ -182,6 +183,8 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         }
         if (tell) {
             RequestKey.refuse("the best-effort tell " + method.name() + " to " + address);
+            return WriteOutcomes.<@Nullable Object, Throwable>record(
+                    () -> deliver(shard, recorded, true, callers, null));
         }
         return deliver(shard, recorded, tell, callers, null);
     }

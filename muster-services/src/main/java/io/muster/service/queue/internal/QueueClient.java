@@ -10,6 +10,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.WriteOutcomes;
 import io.muster.service.queue.QueueLimits;
 import io.muster.service.queue.QueueStatus;
 import io.muster.service.queue.Queues;
@@ -251,6 +252,10 @@ public final class QueueClient implements Queues {
 
     private void call(String queue, QueueCommand command) {
         RequestKey.refuse("a change to the settings of queue '" + queue + "'");
+        WriteOutcomes.run(() -> send(queue, command));
+    }
+
+    private void send(String queue, QueueCommand command) {
         ShardId home = home(Names.checkQueue(queue));
         QueueCommand.Reply reply = client.call(home, command, client.options());
         QueueLimits configured = config.limits().get(queue);

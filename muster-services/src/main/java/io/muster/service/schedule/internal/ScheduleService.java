@@ -10,6 +10,7 @@ import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.WriteOutcomes;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
@@ -249,13 +250,13 @@ public final class ScheduleService implements ClusterSchedules {
     @Override
     public void pause(String name) {
         RequestKey.refuse("ClusterSchedules.pause");
-        group.call(new TaskCommand.Pause(existing(name), true));
+        WriteOutcomes.run(() -> group.call(new TaskCommand.Pause(existing(name), true)));
     }
 
     @Override
     public void resume(String name) {
         RequestKey.refuse("ClusterSchedules.resume");
-        group.call(new TaskCommand.Pause(existing(name), false));
+        WriteOutcomes.run(() -> group.call(new TaskCommand.Pause(existing(name), false)));
     }
 
     @Override
@@ -268,7 +269,7 @@ public final class ScheduleService implements ClusterSchedules {
                     ServiceException.Reason.CONFLICT,
                     "no node runs the schedule '" + name + "', so it was not triggered: start a node that declares it");
         }
-        group.call(new TaskCommand.Trigger(stored));
+        WriteOutcomes.run(() -> group.call(new TaskCommand.Trigger(stored)));
     }
 
     @Override
@@ -276,7 +277,7 @@ public final class ScheduleService implements ClusterSchedules {
         RequestKey.refuse("ClusterSchedules.delete");
         String stored = existing(name);
         Campaign own = campaigns.get(stored);
-        group.call(new TaskCommand.Unregister(stored));
+        WriteOutcomes.run(() -> group.call(new TaskCommand.Unregister(stored)));
         if (own != null) {
             own.close();
             forget(stored, own);

@@ -11,6 +11,7 @@ import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.WriteOutcomes;
 import io.muster.service.topic.ChannelStatus;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.MessageHandler;
@@ -159,7 +160,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
                 return Result.FULL;
             }
             if (!connected.isEmpty()) {
-                buffer(new ChannelExchange.Item(hub.nextNumber(), value));
+                WriteOutcomes.run(() -> buffer(new ChannelExchange.Item(hub.nextNumber(), value)));
                 return Result.SENT;
             }
         }

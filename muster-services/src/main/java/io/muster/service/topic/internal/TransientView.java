@@ -6,6 +6,7 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.WriteOutcomes;
 import io.muster.service.topic.MessageHandler;
 import io.muster.service.topic.ProducerOptions;
 import io.muster.service.topic.SubscriberOptions;
@@ -26,7 +27,7 @@ record TransientView<T>(TransientHub hub, String name, MessageType<T> type) impl
     public void publish(T value) {
         WorkflowThread.forbid("a topic");
         RequestKey.refuse("a publication to " + this);
-        hub.publish(new TransientHub.Message(name, type.name(), type.encode(value)));
+        WriteOutcomes.run(() -> hub.publish(new TransientHub.Message(name, type.name(), type.encode(value))));
     }
 
     @Override

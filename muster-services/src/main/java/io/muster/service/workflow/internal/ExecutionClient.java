@@ -10,6 +10,7 @@ import io.muster.service.internal.PendingStarts;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.WriteOutcomes;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RequestRefusedException;
 import io.muster.service.workflow.RetryStep;
@@ -254,7 +255,7 @@ class ExecutionClient implements WorkflowExecution {
 
     private void retry(int slot, boolean anew) {
         RequestKey.refuse("the retry of " + this);
-        repairable().retry(slot, anew);
+        WriteOutcomes.run(() -> repairable().retry(slot, anew));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.WriteOutcomes;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowState;
@@ -229,6 +230,7 @@ public final class Starts {
                 .anyMatch(start -> start.keyWindow() == StoredStart.GENERATED_KEY
                         || replaces(start.options().ifClosed()))) {
             RequestKey.refuse("enqueueAll with jobs that have no key, or that replace others");
+            return WriteOutcomes.record(() -> startInBulk(type, keys, starts));
         }
         return startInBulk(type, keys, starts);
     }
@@ -249,7 +251,12 @@ public final class Starts {
             keys.add(Names.check("workflow execution", key));
             starts.add(prepare(type, input, options));
         });
-        List<StartOutcome> inBulk = engine.startsWorkflowsInBulk() ? startInBulk(type, keys, starts) : null;
+        List<StartOutcome> inBulk = null;
+        if (engine.startsWorkflowsInBulk()) {
+            inBulk = replaces(options.ifClosed())
+                    ? WriteOutcomes.record(() -> startInBulk(type, keys, starts))
+                    : startInBulk(type, keys, starts);
+        }
         Map<String, StartOutcome> outcomes = new LinkedHashMap<>();
         for (int i = 0; i < keys.size(); i++) {
             outcomes.put(

@@ -12,6 +12,7 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.WriteOutcomes;
 import io.muster.service.internal.WriteScope;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.StartOptions;
@@ -241,6 +242,7 @@ public final class WorkflowClient implements Workflows {
             WorkflowSearch.Action action, WorkflowSearch page, Predicate<WorkflowInfo> only, boolean dryRun) {
         if (!dryRun) {
             RequestKey.refuse("an action on the results of a search");
+            return WriteOutcomes.record(() -> BulkActions.apply(engine(), action, page, only, false));
         }
         return BulkActions.apply(engine(), action, page, only, dryRun);
     }

@@ -137,7 +137,7 @@ final class CallerCheck {
                     where, flow.analyzeCaller(method, type, effects), data.staticRecords(), certain, problems);
             checkCopies(flow, where, !type.isAnnotationPresent(RequestScoped.class), problems);
             new LocatorCheck(flow, method, where, certain, problems).run();
-            new KeyedBlockCheck(flow, where, keyed, certain, problems).run();
+            new KeyedBlockCheck(flow, where, keyed, false, certain, problems).run();
         } catch (IOException | RuntimeException | LinkageError e) {
             if (!flow.trace().calls.isEmpty()) {
                 problems.report(

@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * (1156).
  *
  * @param intercepted whether an interceptor runs the whole method in such a block
+ * @param propagated whether that block also reaches the callbacks of Mutiny and of managed executors
  */
-record KeyedBlockCheck(DataFlow flow, String where, boolean intercepted, Severity certain, Problems problems) {
+record KeyedBlockCheck(
+        DataFlow flow, String where, boolean intercepted, boolean propagated, Severity certain, Problems problems) {
     /** The calls that certainly take the key. Other calls of services may have a key of their own. */
     private static final Pattern TAKES_KEY = Pattern.compile("io/muster/(cdi/Bulk\\.commit(Async)?\\(.*|service/\\w+/("
             + "ReplicatedCounter\\.(increment\\(|add\\(J\\)|set\\(|compareAndSet\\().*"
@@ -49,6 +51,9 @@ record KeyedBlockCheck(DataFlow flow, String where, boolean intercepted, Severit
             + "|(java/util/concurrent|jakarta/enterprise/concurrent|org/eclipse/microprofile/context)"
             + "/\\w*(Executor|ExecutorService|ForkJoinPool)\\.(execute|submit|schedule)"
             + "|java/lang/Thread(\\$Builder[$\\w]*)?\\.(start|startVirtualThread|<init>)");
+
+    private static final Pattern PROPAGATES =
+            Pattern.compile("(" + MUTINY + "|org/eclipse/microprofile/context/\\w+)\\..*");
 
     private record Write(Site site, String name) {}
 
@@ -85,7 +90,10 @@ record KeyedBlockCheck(DataFlow flow, String where, boolean intercepted, Severit
                     || !(block < 0 ? intercepted : blocks.kind(path.get(block)) == OptionBlocks.Kind.KEYED)) {
                 continue;
             }
-            if (path.stream().skip(block + 1L).anyMatch(step -> losesKey(step, write))) {
+            if (path.stream()
+                    .skip(block + 1L)
+                    .anyMatch(step -> losesKey(step, write)
+                            && !(propagated && block < 0 && is(flow.sites().use(step), PROPAGATES)))) {
                 report(
                         DeploymentErrors.WRITE_BEYOND_KEY,
                         write,

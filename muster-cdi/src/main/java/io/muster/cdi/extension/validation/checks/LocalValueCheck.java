@@ -140,6 +140,7 @@ public final class LocalValueCheck {
                 .flatMap(analysis -> analysis.flow().trace().changedState.stream())
                 .collect(Collectors.toSet());
         checks.forEach(check -> new FirstValueCheck(check.bean, check.local).checkSettings(changed, problems));
+        new IdempotentWriteCheck(deployment.byClass().keySet(), effects, container, code, problems).run();
         if (!checks.isEmpty()) {
             new CallerCheck(effects, data, checks.getFirst().certain, problems).run(deployment, container, code);
             System.getLogger("io.muster.cdi")
