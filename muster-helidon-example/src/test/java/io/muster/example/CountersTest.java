@@ -23,8 +23,8 @@ class CountersTest {
     }
 
     @Test
-    void aResourceCallsItsBean(@OnNode("n1") CounterResource here, @OnNode("n2") Counters there) {
-        assertEquals(200, here.add("visits", "5", null).getStatus());
-        assertEquals(5, there.value("visits"));
+    void aResourceCallsItsBean(@OnNode("n1") BankResource here, @OnNode("n2") Bank there) {
+        assertEquals(201, here.open("ann", "{\"balance\":5}").getStatus());
+        assertEquals(5, there.total());
     }
 }
