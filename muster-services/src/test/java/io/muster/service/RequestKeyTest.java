@@ -163,6 +163,16 @@ class RequestKeyTest extends KeyedFixture {
     }
 
     @Test
+    void anotherRequestToAWorkflowIsAConflict() throws Exception {
+        start(Map.of());
+        WorkflowHandle<String> desk = cluster.on("n1").workflows().start(Desk.class, "w", "open");
+        assertEquals(1, keyed("k", () -> desk.request("ask", "a", Integer.class, null, DAY)));
+        assertThrows(
+                IdempotencyConflictException.class,
+                () -> keyed("k", () -> desk.request("ask", "b", Integer.class, null, DAY)));
+    }
+
+    @Test
     void fullCollectionsAnswerARepetitionAndLeaveANewKeyUnused() throws Exception {
         start(Map.of("muster.collections.max-bytes", "1MiB"));
         ReplicatedQueue<String> queue = cluster.on("n2").collections().queue("q", String.class);

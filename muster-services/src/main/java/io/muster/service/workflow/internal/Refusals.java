@@ -1,10 +1,13 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.IdempotencyConflictException;
+import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.AppliedCallException;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.workflow.WorkflowInfo;
 
 /** The exceptions that all engines throw to callers. */
@@ -107,8 +110,10 @@ public final class Refusals {
     }
 
     /** Returns the exception for a request whose idempotency key was used for a different request. */
-    public static ServiceException otherRequest(String type, String key) {
-        return unfit(type, key, "has another request under this idempotency key: use a new key");
+    public static MusterException otherRequest(String type, String key) {
+        return RequestKey.isOpen()
+                ? new IdempotencyConflictException(key, null)
+                : unfit(type, key, "has another request under this idempotency key: use a new key");
     }
 
     static ServiceException misuse(String text) {

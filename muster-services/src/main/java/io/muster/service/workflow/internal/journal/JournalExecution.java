@@ -246,7 +246,8 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         long deadline = Waits.deadline(client.node().host(), limit);
         JournalQueries.Standing standing = standing(id);
         Attachments.Request known = standing.request();
-        if (known != null && known.hash() != Attachments.hash(request.name(), request.value())) {
+        boolean differs = known != null && known.hash() != Attachments.hash(request.name(), request.value());
+        if (differs && !RequestKey.ignoresArguments()) {
             throw Refusals.otherRequest(key.type(), key.key());
         }
         if (known == null) {
