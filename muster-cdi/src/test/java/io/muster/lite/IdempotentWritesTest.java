@@ -121,6 +121,16 @@ class IdempotentWritesTest {
             return points.get();
         }
 
+        @Path("covered")
+        public Sound covered() {
+            return new Sound();
+        }
+
+        @Path("uncovered")
+        public Till uncovered() {
+            return new Till();
+        }
+
         public void noRequest() {
             points.add(points.increment());
         }
@@ -195,7 +205,9 @@ class IdempotentWritesTest {
 
     @Test
     void anApplicationWithoutReplicatedBeansIsChecked() {
-        assertEquals(List.of("1155 OnlyServices.twice", "1157 OnlyServices.reads"), findings(OnlyServices.class));
+        assertEquals(
+                List.of("1155 OnlyServices.twice", "1157 OnlyServices.reads", "1158 OnlyServices.uncovered"),
+                findings(OnlyServices.class));
     }
 
     @Test

@@ -33,6 +33,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerRequestFilter;
+import jakarta.ws.rs.container.PreMatching;
 import jakarta.ws.rs.core.SecurityContext;
 import jakarta.ws.rs.ext.Provider;
 import java.io.IOException;
@@ -113,6 +114,21 @@ class RepeatedRequestsTest {
         }
     }
 
+    @InterceptorBinding
+    @Retention(RetentionPolicy.RUNTIME)
+    public @interface Retried {}
+
+    @Retried
+    @Interceptor
+    @Priority(Interceptor.Priority.PLATFORM_AFTER + 10)
+    public static class SecondAttempt {
+        @AroundInvoke
+        Object around(InvocationContext call) throws Exception {
+            call.proceed();
+            return call.proceed();
+        }
+    }
+
     @ApplicationScoped
     @Path("/once")
     @IdempotentWrite
@@ -154,6 +170,13 @@ class RepeatedRequestsTest {
         }
 
         @POST
+        @Path("retried")
+        @Retried
+        public String retried() {
+            return Integer.toString(till.pay(1));
+        }
+
+        @POST
         @Path("fail")
         public String fail() {
             return refuse(till.pay(1));
@@ -192,6 +215,9 @@ class RepeatedRequestsTest {
         @Inject
         Topics topics;
 
+        @Inject
+        Once once;
+
         @POST
         @Path("bean")
         public String bean() {
@@ -227,6 +253,24 @@ class RepeatedRequestsTest {
         public Part part() {
             return new Part(till);
         }
+
+        @Path("injected")
+        public Once injected() {
+            return once;
+        }
+
+        @Path("created")
+        public Once created() {
+            Once created = new Once();
+            created.till = till;
+            return created;
+        }
+
+        @POST
+        @Path("read")
+        public String read() {
+            return refuse(till.paid());
+        }
     }
 
     /** A resource that is no bean. */
@@ -248,6 +292,22 @@ class RepeatedRequestsTest {
             String name = request.getHeaderString("User");
             if (name != null) {
                 request.setSecurityContext(new User(name));
+            }
+        }
+    }
+
+    /** Writes before Muster's own filter has run. */
+    @Provider
+    @PreMatching
+    @ApplicationScoped
+    public static class Audit implements ContainerRequestFilter {
+        @Inject
+        Till till;
+
+        @Override
+        public void filter(ContainerRequestContext request) {
+            if (request.getHeaderString("Audit") != null) {
+                till.pay(1);
             }
         }
     }
@@ -310,13 +370,14 @@ class RepeatedRequestsTest {
                         CdiComponentProvider.class,
                         MusterExtension.class)
                 .addBeanClasses(Till.class, Once.class, Plain.class, Users.class, OtherThread.class)
-                .addBeanClasses(WeldRequestScope.class)
+                .addBeanClasses(WeldRequestScope.class, Audit.class, SecondAttempt.class)
                 .initialize()) {
             RepeatedRequestsTest test = new RepeatedRequestsTest();
             test.port = container
                     .getBeanManager()
                     .getExtension(ServerCdiExtension.class)
                     .port();
+            test.expect(500, "PARTIAL", "/plain/read", "Audit", "yes");
             test.repetitions();
             test.callers();
             test.refusals();
@@ -328,7 +389,13 @@ class RepeatedRequestsTest {
     }
 
     private void repetitions() {
-        for (String path : List.of("/once/pay/1", "/once/stage", "/once/elsewhere", "/till/1", "/once/points/1")) {
+        for (String path : List.of(
+                "/once/pay/1",
+                "/once/stage",
+                "/once/elsewhere",
+                "/till/1",
+                "/once/points/1",
+                "/plain/injected/pay/1")) {
             String key = UUID.randomUUID().toString();
             int first = number(path, KEY, key);
             assertEquals(first, number(path, KEY, key), path);
@@ -373,7 +440,11 @@ class RepeatedRequestsTest {
         }
         assertEquals(200, send("GET", "/once", KEY, "no UUID").statusCode());
         assertEquals(500, send("POST", "/plain/part").statusCode());
+        assertEquals(500, send("POST", "/plain/created/pay/1").statusCode());
         assertEquals(before, paid());
+        assertEquals(before + 1, number("/once/retried", "User", "alice", KEY, "k7"));
+        assertEquals(500, send("POST", "/once/retried").statusCode());
+        assertEquals(before + 2, paid(), "without a key, the second attempt is refused");
         int points = number("/once/points/1");
         assertEquals(500, send("POST", "/once/points/2").statusCode());
         assertEquals(points + 2, number("/once/points/1"), "without a header, only the first write is made");

@@ -1,6 +1,7 @@
 package io.muster.options;
 
 import io.muster.Outcome;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Executor;
@@ -8,26 +9,27 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The writes of one REST request: their outcomes, and the block that covers them. Thread-safe. */
+/** The writes of one request: their outcomes, and the block that covers them. Thread-safe. */
 public final class RequestWrites {
     /** One for each running application that serves requests. */
     private static final Set<Supplier<@Nullable RequestWrites>> FINDERS = new CopyOnWriteArraySet<>();
 
     private static final ThreadLocal<@Nullable RequestWrites> CARRIED = new ThreadLocal<>();
 
-    private final Supplier<@Nullable String> key;
     private final Tally keyed = new Tally();
     private final Tally keyless = new Tally();
+    private volatile @Nullable Supplier<@Nullable String> key;
     private @Nullable KeyClaim claim;
     private volatile @Nullable OptionScope block;
 
-    /**
-     * Begins the record of a request.
-     *
-     * @param key returns the request's idempotency key, or null, and throws if it is malformed
-     */
-    public RequestWrites(Supplier<@Nullable String> key) {
-        this.key = key;
+    /** Sets the source of the request's idempotency key, which returns null for none and throws if it is malformed. */
+    public void takeKeyFrom(Supplier<@Nullable String> source) {
+        key = source;
+    }
+
+    /** Returns whether {@link #takeKeyFrom} was called, as it is for every REST request. */
+    public boolean hasKeySource() {
+        return key != null;
     }
 
     /** Adds a function that returns the calling thread's request in one container. */
@@ -91,7 +93,8 @@ public final class RequestWrites {
     /** Returns the claim that all blocks of this request share. It throws if the key is malformed. */
     public synchronized KeyClaim claim() {
         if (claim == null) {
-            claim = new KeyClaim(OptionScope.Options.of(key.get()), this, null);
+            claim = new KeyClaim(
+                    OptionScope.Options.of(Objects.requireNonNull(key).get()), this, null);
         }
         return claim;
     }

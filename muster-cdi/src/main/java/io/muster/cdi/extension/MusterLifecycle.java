@@ -235,6 +235,7 @@ public final class MusterLifecycle {
     }
 
     private void startNode(BeanManager container) {
+        sessions.start();
         services.declare(container);
         ReplicaInstances plain = new ReplicaInstances(deployment.beans(), container, targets, deployment.byClass());
         instances = plain;

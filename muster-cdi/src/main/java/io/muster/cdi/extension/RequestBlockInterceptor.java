@@ -14,6 +14,7 @@ import jakarta.interceptor.AroundInvoke;
 import jakarta.interceptor.Interceptor;
 import jakarta.interceptor.InvocationContext;
 import java.lang.reflect.Method;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a resource method in the block of its request's key. It precedes {@link CallerInterceptor}. */
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 @Priority(Interceptor.Priority.PLATFORM_BEFORE - 1)
 class RequestBlockInterceptor {
     private static final String SCOPE = "io.muster.cdi.block";
+    private static final String ATTEMPTED = "io.muster.cdi.attempted";
 
     @AroundInvoke
     @Nullable
@@ -62,7 +64,7 @@ class RequestBlockInterceptor {
 
     private static KeyClaim claim(@Nullable RequestWrites request, Method method, boolean annotated) {
         try {
-            if (request == null) {
+            if (request == null || !request.hasKeySource()) {
                 throw new IllegalStateException(DeploymentErrors.REQUEST_UNSEEN + " "
                         + method.getDeclaringClass().getSimpleName() + "." + method.getName()
                         + " has @IdempotentWrite, but was not called in a REST request that Muster's filter has seen."
@@ -79,7 +81,10 @@ class RequestBlockInterceptor {
         }
     }
 
-    /** Enters the block again, because an interceptor such as {@code @Asynchronous} may have changed the thread. */
+    /**
+     * Enters the block again, because an interceptor such as {@code @Asynchronous} may have changed the thread. Each
+     * attempt of {@code @Retry} may repeat a write that has a key.
+     */
     @IdempotentWrite
     @Interceptor
     @Priority(Interceptor.Priority.PLATFORM_AFTER + 800)
@@ -87,10 +92,14 @@ class RequestBlockInterceptor {
         @AroundInvoke
         @Nullable
         Object resume(InvocationContext call) throws Exception {
-            if (OptionScope.current() != null || !(call.getContextData().get(SCOPE) instanceof OptionScope scope)) {
+            if (!(call.getContextData().get(SCOPE) instanceof OptionScope scope)) {
                 return call.proceed();
             }
-            return OptionScope.call(scope, call::proceed);
+            KeyClaim claim = Objects.requireNonNull(scope.claim());
+            if (call.getContextData().put(ATTEMPTED, true) != null && claim.key() != null) {
+                claim.giveBack();
+            }
+            return OptionScope.current() == null ? OptionScope.call(scope, call::proceed) : call.proceed();
         }
     }
 }

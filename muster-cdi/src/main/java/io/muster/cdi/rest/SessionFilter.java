@@ -75,11 +75,13 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
 
     @Override
     public void filter(ContainerRequestContext request) {
-        checkIntercepted();
-        // The key is derived when the method begins, because a later filter may set the principal.
-        RequestWrites writes = new RequestWrites(() -> HeaderKey.of(request));
-        request.setProperty(WRITES, writes);
-        sessions.track(writes);
+        checkIntercepted(request);
+        RequestWrites writes = sessions.writes();
+        if (writes != null) {
+            // The key is derived when the method begins, because a later filter may set the principal.
+            writes.takeKeyFrom(() -> HeaderKey.of(request));
+            request.setProperty(WRITES, writes);
+        }
         if (carrier != MusterConfig.SessionText.OFF) {
             String sessionText = sessionText(request);
             // as long as it was not taken; a request that was refused before it came here has none, and keeps its
@@ -90,19 +92,27 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
         }
     }
 
-    /** Refuses an annotated resource that is no bean. It has no interceptors, and the deployment may not see it. */
-    private void checkIntercepted() {
+    /** Refuses an annotated resource that has no interceptors. The deployment may not see its class. */
+    private void checkIntercepted(ContainerRequestContext request) {
         Method method = resource == null ? null : resource.getResourceMethod();
         Class<?> type = resource == null ? null : resource.getResourceClass();
-        if (method != null
-                && type != null
-                && (method.isAnnotationPresent(IdempotentWrite.class)
-                        || type.isAnnotationPresent(IdempotentWrite.class))
-                && ClassMembers.hierarchy(type)
-                        .filter(method.getDeclaringClass()::isAssignableFrom)
-                        .noneMatch(isBean)) {
+        if (method == null
+                || type == null
+                || !(method.isAnnotationPresent(IdempotentWrite.class)
+                        || type.isAnnotationPresent(IdempotentWrite.class))) {
+            return;
+        }
+        // Some runtimes create the instance only after the filters.
+        boolean intercepted = request.getUriInfo().getMatchedResources().stream()
+                .limit(1)
+                .filter(type::isInstance)
+                .findFirst()
+                .map(instance -> ClassMembers.isOfContainer(instance.getClass()))
+                .orElseGet(() -> ClassMembers.isOfContainer(type) || isBean.test(type));
+        if (!intercepted) {
             throw new IllegalStateException(DeploymentErrors.NO_RESOURCE_METHOD + " " + type.getSimpleName()
-                    + " has @IdempotentWrite, but is no CDI bean. Give it a scope, such as @RequestScoped");
+                    + " has @IdempotentWrite, but this instance is no CDI bean. Give the class a scope, such as"
+                    + " @RequestScoped, and let a locator return an injected instance");
         }
     }
 

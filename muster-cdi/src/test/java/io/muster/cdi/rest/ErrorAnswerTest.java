@@ -220,7 +220,8 @@ class ErrorAnswerTest {
     @Test
     void anEarlierWriteOfTheRequestChangesADefiniteFailure() {
         MusterException busy = new NoQuorumException("no leader", Duration.ofSeconds(1), null);
-        RequestWrites request = new RequestWrites(() -> null);
+        RequestWrites request = new RequestWrites();
+        request.takeKeyFrom(() -> null);
         Consumer<Outcome> write = RequestWrites.track(OptionScope.ofRequest(request.claim()));
         write.accept(Outcome.UNKNOWN);
         assertEquals("504 UNKNOWN", afterWrites(busy, request));

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.AlreadyAppliedException;
+import io.muster.Outcome;
 import io.muster.OverloadedException;
+import io.muster.options.RequestWrites;
 import io.muster.service.Services;
 import io.muster.service.job.JobOptions;
 import io.muster.service.job.JobType;
@@ -14,6 +16,7 @@ import io.muster.service.workflow.StartOptions.IfClosed;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,6 +124,22 @@ class OutboxKeysTest extends OutboxFixture {
         assertEquals(List.of(0, List.of()), List.of(rows(), dead()));
         assertEquals(List.of(List.of("x"), List.of("x")), List.of(told, published("t")));
         assertEquals(once, mails.stream().sorted().toList());
+    }
+
+    @Test
+    void aRowWithoutAKeyCountsAsAWriteOfItsRequest() throws SQLException {
+        open();
+        RequestWrites request = new RequestWrites();
+        Supplier<RequestWrites> finder = () -> request;
+        RequestWrites.register(finder);
+        try {
+            writer().enqueue(mail(), "chosen", "y", StartOptions.DEFAULT);
+            assertEquals(Outcome.DEFINITE, request.withoutKey());
+            writer().enqueue(mail(), null, "z", StartOptions.DEFAULT);
+            assertEquals(Outcome.UNKNOWN, request.withoutKey());
+        } finally {
+            RequestWrites.unregister(finder);
+        }
     }
 
     private void jump(Duration time) {

@@ -91,4 +91,9 @@ public final class ClassMembers {
     public static boolean isQuarkusSchedule(String annotation) {
         return annotation.startsWith("io.quarkus.scheduler.Scheduled");
     }
+
+    /** Returns whether a container has generated a class, as a proxy or to intercept calls. */
+    public static boolean isOfContainer(Class<?> type) {
+        return type.getName().matches(".*(\\$\\$|_ClientProxy|_Subclass|\\$quarkus).*");
+    }
 }

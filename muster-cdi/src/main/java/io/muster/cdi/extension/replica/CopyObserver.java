@@ -137,7 +137,7 @@ final class CopyObserver {
     private static boolean isOfApplication(Class<?> type, Class<?> bean) {
         return Classes.rootPackage(type.getPackageName()).equals(Classes.rootPackage(bean.getPackageName()))
                 && !bean.isAssignableFrom(type)
-                && !type.getName().matches(".*(\\$\\$|_ClientProxy|_Subclass|\\$quarkus).*")
+                && !ClassMembers.isOfContainer(type)
                 && !Classes.isOfMuster(type);
     }
 

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.routing;
 
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
+import io.muster.bytecode.Classes;
 import io.muster.options.RequestWrites;
 import io.muster.read.ClientSession;
 import io.muster.read.SessionToken;
@@ -22,7 +23,7 @@ public final class CallerSessions implements ClientSession, RequestSession {
     /** What Muster keeps in the context of a request. */
     public static class Request {
         private final ClientSession session = ClientSession.begin();
-        private volatile @Nullable RequestWrites writes;
+        private final RequestWrites writes = new RequestWrites();
     }
 
     /** Stores a request's state in the request context without being a bean. */
@@ -44,7 +45,6 @@ public final class CallerSessions implements ClientSession, RequestSession {
     private final RequestContexts requests;
     private final Supplier<MusterNode> node;
     private final Supplier<@Nullable RequestWrites> finder = this::writes;
-    private volatile boolean stopped;
 
     /** Returns a holder of the request's session for containers whose contexts accept any contextual. */
     public static Contextual<Request> withoutBean() {
@@ -66,7 +66,6 @@ public final class CallerSessions implements ClientSession, RequestSession {
 
     /** Forgets the tokens of the shared session and of the current request, because their cluster was replaced. */
     public void clear() {
-        stopped = false;
         List.of(shared, current()).forEach(session -> session.tokens().forEach(token -> session.forget(token.group())));
     }
 
@@ -79,28 +78,21 @@ public final class CallerSessions implements ClientSession, RequestSession {
         return in(request, ofRequest);
     }
 
-    private @Nullable RequestWrites writes() {
-        Context context = requests.current();
-        Request request = context == null ? null : context.get(ofRequest);
-        return request == null ? null : request.writes;
+    @Override
+    public @Nullable RequestWrites writes() {
+        Context request = requests.current();
+        return request == null ? null : state(request).writes;
     }
 
-    @Override
-    public void track(RequestWrites writes) {
-        Context request = requests.current();
-        if (request != null) {
-            state(request).writes = writes;
-            // Only now, so that the calls of an application without requests never look for one.
+    /** Makes the calls of beans and services look for their request. An application without REST saves that time. */
+    public void start() {
+        if (Classes.load("jakarta.ws.rs.Path", CallerSessions.class).isPresent()) {
             RequestWrites.register(finder);
-            if (stopped) {
-                stop();
-            }
         }
     }
 
     /** Stops looking for requests in the container. */
     public void stop() {
-        stopped = true;
         RequestWrites.unregister(finder);
     }
 

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.routing;
 
 import io.muster.options.RequestWrites;
 import io.muster.read.ClientSession;
+import org.jspecify.annotations.Nullable;
 
 /** Gives a transport filter access to the session and the writes of the current request. */
 public interface RequestSession {
@@ -16,6 +17,7 @@ public interface RequestSession {
      */
     ClientSession resume(String text);
 
-    /** Records the writes of the current request, if one is active. */
-    void track(RequestWrites writes);
+    /** Returns the writes of the current request, or null if none is active. */
+    @Nullable
+    RequestWrites writes();
 }

@@ -1,5 +1,7 @@
 package io.muster.service.outbox.internal;
 
+import io.muster.Outcome;
+import io.muster.options.RequestWrites;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.internal.StoredTell;
 import io.muster.service.internal.Bytes;
@@ -34,10 +36,17 @@ abstract class EncodingWriter implements OutboxWriter {
         return clients.workflows().get();
     }
 
-    /** A repeated request inserts another row, so only the key of the effect itself can make that safe. */
-    private static void refuseRequestKey(boolean hasOwnKey, String effect) {
-        if (!hasOwnKey) {
+    /**
+     * Inserts a row. A repeated request inserts another one, so only the key of the effect itself can make that safe.
+     * Whether the caller's transaction commits stays unknown.
+     */
+    private void insert(RowAction action, boolean hasOwnKey, String effect) {
+        if (hasOwnKey) {
+            write(action);
+        } else {
             RequestKey.refuse("the outbox row of " + effect);
+            write(action);
+            RequestWrites.track(null).accept(Outcome.UNKNOWN);
         }
     }
 
@@ -49,8 +58,10 @@ abstract class EncodingWriter implements OutboxWriter {
     public <I extends @Nullable Object> void start(
             Class<? extends WorkflowCode<I, ?>> type, String key, I input, StartOptions options) {
         WorkflowType workflow = workflows().catalog().require(type);
-        refuseRequestKey(!Starts.replaces(options.ifClosed()), "a start that replaces an execution");
-        write(new RowAction.Start(Names.check("workflow execution", key), starts().prepare(workflow, input, options)));
+        insert(
+                new RowAction.Start(Names.check("workflow execution", key), starts().prepare(workflow, input, options)),
+                !Starts.replaces(options.ifClosed()),
+                "a start that replaces an execution");
     }
 
     @Override
@@ -61,33 +72,30 @@ abstract class EncodingWriter implements OutboxWriter {
     @Override
     public <A extends @Nullable Object> String enqueue(
             JobType<A> job, @Nullable String key, A argument, StartOptions options) {
-        refuseRequestKey(
+        String name = key == null ? starts().newKey() : Names.check("job", key);
+        insert(
+                new RowAction.Start(name, starts().prepare(workflows().jobs().typeOf(job), key, argument, options)),
                 key != null && !Starts.replaces(options.ifClosed()),
                 "a job without a key, or one that replaces another");
-        String name = key == null ? starts().newKey() : Names.check("job", key);
-        write(new RowAction.Start(name, starts().prepare(workflows().jobs().typeOf(job), key, argument, options)));
         return name;
     }
 
     @Override
     public void signal(WorkflowExecution execution, String name, Object value) {
-        refuseRequestKey(false, "a signal");
         Bytes encoded = workflows().workflows().encodeSignal(name, value, null);
-        write(new RowAction.Signal(execution.type(), execution.key(), name, encoded));
+        insert(new RowAction.Signal(execution.type(), execution.key(), name, encoded), false, "a signal");
     }
 
     @Override
     public <T> void tell(EntityRef<T> entity, EntityRef.Tell<T> tell) {
         WorkflowThread.forbid("the outbox");
         StoredTell stored = StoredTell.of(entity, tell);
-        refuseRequestKey(stored.key() != null, "a tell without a key");
-        write(new RowAction.Tell(stored));
+        insert(new RowAction.Tell(stored), stored.key() != null, "a tell without a key");
     }
 
     @Override
     public <T> void publish(DurableTopic<T> topic, T message) {
         WorkflowThread.forbid("the outbox");
-        refuseRequestKey(false, "a message");
-        write(new RowAction.Publish(clients.topics().get().prepare(topic, message)));
+        insert(new RowAction.Publish(clients.topics().get().prepare(topic, message)), false, "a message");
     }
 }

@@ -5,6 +5,7 @@ import static io.muster.cdi.extension.validation.flow.ApplicationClasses.hasAnno
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody.Instruction;
 import io.muster.cdi.CallOptions;
+import io.muster.cdi.IdempotentWrite;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Roles;
 import io.muster.cdi.extension.model.Severity;
@@ -112,7 +113,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
         if (!(method instanceof Method named)) {
             return;
         }
-        if (repeatable && has(RETRY)) {
+        if (repeatable && has(RETRY) && !has(IdempotentWrite.class.getName())) {
             warn.accept(
                     DeploymentWarnings.RETRIED_WRITE,
                     "has @Retry and calls the write " + callee

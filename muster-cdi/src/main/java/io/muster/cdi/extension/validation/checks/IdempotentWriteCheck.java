@@ -48,10 +48,14 @@ record IdempotentWriteCheck(
                 .filter(type -> !CodeWalk.isForeign(type.getName())
                         && !Modifier.isAbstract(type.getModifiers())
                         && !type.isAnnotationPresent(Interceptor.class))
-                .filter(type -> CopyObjects.supertypes(type).stream().anyMatch(IdempotentWriteCheck::isAnnotated)
-                        || Overrides.mentions(type, IdempotentWrite.class))
+                .filter(IdempotentWriteCheck::mentions)
                 .sorted(Comparator.comparing(Class::getName))
                 .forEach(this::check);
+    }
+
+    private static boolean mentions(Class<?> type) {
+        return CopyObjects.supertypes(type).stream().anyMatch(IdempotentWriteCheck::isAnnotated)
+                || Overrides.mentions(type, IdempotentWrite.class);
     }
 
     private static boolean isAnnotated(AnnotatedElement element) {
@@ -71,6 +75,15 @@ record IdempotentWriteCheck(
                     && !(Overrides.isVirtual(method) && covered.contains(overrides.implementation(method)))) {
                 reportNoEffect(where(type, method));
             }
+        }
+        if (isAnnotated(type)) {
+            overrides.declared().stream()
+                    .filter(method -> ResourceMethods.isLocator(method) && !mentions(method.getReturnType()))
+                    .forEach(method -> problems.error(
+                            DeploymentErrors.NO_RESOURCE_METHOD,
+                            where(type, method),
+                            "returns a sub-resource, which the @IdempotentWrite of its class does not cover. Annotate"
+                                    + " the class that it returns, or else only the methods of this class"));
         }
         if (isAnnotated(type)
                 ? covered.isEmpty()
@@ -97,8 +110,9 @@ record IdempotentWriteCheck(
         problems.error(
                 DeploymentErrors.NO_RESOURCE_METHOD,
                 where,
-                "has an @IdempotentWrite without effect. Put it on the method that implements a REST request, such as"
-                        + " a @POST, or on its class, and not on an interface. Elsewhere, use CallOptions.key(key)");
+                "has or overrides an @IdempotentWrite without effect. Put it on the method that implements a REST"
+                        + " request, such as a @POST, or on its class. An override does not inherit it from a"
+                        + " method or an interface. Elsewhere, use CallOptions.key(key)");
     }
 
     /** Checks a method as the block of a key, and returns whether it may write. */
