@@ -14,12 +14,11 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import jakarta.interceptor.Interceptor;
-import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
- * A filter that bounds the requests in progress, and answers 503 to further ones.
+ * A filter that bounds the requests in progress and their bodies, and answers 503 to further ones.
  *
  * <p>Thousands of waiting requests would take the heap and the processors from those that are served. Helidon's own
  * {@code server.max-concurrent-requests} would also refuse the probes, so that load would restart the node.
@@ -28,15 +27,27 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 public class RequestLimit {
     private static final Pattern EXEMPT = Pattern.compile("/(health|metrics|muster)(/.*)?");
 
-    private final Semaphore permits;
+    /** A body is copied several times on its way into the log, so the bodies get only this part of the heap. */
+    private static final int HEAP_DIVISOR = 16;
 
-    /** Creates the filter with the configured bound. */
+    private final int requestsMax;
+    private final long bodyBytesMax;
+    private final long bytesMax;
+    private int requests;
+    private long bytes;
+
+    /** Creates the filter with the configured bounds. */
     @Inject
-    public RequestLimit(@ConfigProperty(name = "example.max-concurrent-requests") int limit) {
+    public RequestLimit(
+            @ConfigProperty(name = "example.max-concurrent-requests") int limit,
+            @ConfigProperty(name = "server.max-payload-size") long payloadSize) {
         if (limit < 1) {
             throw new IllegalArgumentException("example.max-concurrent-requests is " + limit + ": use 1 or more");
         }
-        this.permits = new Semaphore(limit);
+        long share = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+        this.requestsMax = limit;
+        this.bodyBytesMax = payloadSize < 0 ? share : payloadSize;
+        this.bytesMax = Math.max(share, bodyBytesMax);
     }
 
     void register(
@@ -47,13 +58,14 @@ public class RequestLimit {
     }
 
     private void filter(FilterChain chain, RoutingRequest request, RoutingResponse response) {
+        long size = bodyBytes(request);
         if (EXEMPT.matcher(request.path().path()).matches()) {
             chain.proceed();
-        } else if (permits.tryAcquire()) {
+        } else if (enter(size)) {
             try {
                 chain.proceed();
             } finally {
-                permits.release();
+                leave(size);
             }
         } else {
             response.status(Status.SERVICE_UNAVAILABLE_503)
@@ -61,5 +73,25 @@ public class RequestLimit {
                     .header(HeaderNames.CONTENT_TYPE, "application/json")
                     .send("{\"outcome\":\"DEFINITE\",\"message\":\"too many requests are in progress; retry later\"}");
         }
+    }
+
+    /** Returns the size of a body before it is read. One of unknown length counts as the largest. */
+    private long bodyBytes(RoutingRequest request) {
+        long unknown = request.content().hasEntity() ? bodyBytesMax : 0;
+        return Math.clamp(request.headers().contentLength().orElse(unknown), 0, bodyBytesMax);
+    }
+
+    private synchronized boolean enter(long size) {
+        if (requests >= requestsMax || bytes + size > bytesMax) {
+            return false;
+        }
+        requests++;
+        bytes += size;
+        return true;
+    }
+
+    private synchronized void leave(long size) {
+        requests--;
+        bytes -= size;
     }
 }

@@ -1,5 +1,9 @@
 package io.muster.example;
 
+import java.util.List;
+import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
+import java.net.Socket;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.testing.process.Answer;
@@ -21,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 class RequestLimitIT {
     private static final Duration TIMEOUT = Timeouts.minutes(2);
+
+    private static final String UNFINISHED_UPLOAD = "PUT /kv/file HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n";
 
     @TempDir
     Path directory;
@@ -44,6 +50,27 @@ class RequestLimitIT {
             postUntilAdmitted(other, "/locks/a/release?token=" + token);
             assertEquals(200, waiting.get().code());
             assertEquals("1", postUntilAdmitted(full, "/counters/c/add?delta=1").field("value"));
+        }
+    }
+
+    @Test
+    void theBodiesInProgressAreBounded() throws Exception {
+        List<Socket> uploads = new ArrayList<>();
+        try (ProcessCluster cluster = ProcessCluster.startWithoutProxies(1, directory, ExampleNodes.command("-Xmx256m"))) {
+            cluster.awaitReady();
+            NodeClient node = cluster.nodes().getFirst().http().within(TIMEOUT);
+            for (int i = 0; i < 8; i++) {
+                uploads.add(new Socket("127.0.0.1", cluster.nodes().getFirst().httpPort()));
+                uploads.getLast().getOutputStream().write(UNFINISHED_UPLOAD.getBytes(StandardCharsets.UTF_8));
+            }
+            String large = "x".repeat(4 << 20);
+            Await.until("a refusal", TIMEOUT, () -> node.post("/counters/c/add?delta=0", "text/plain", large, "").code() == 503);
+            assertEquals(200, node.get("/counters/c").code());
+
+            for (Socket upload : uploads) {
+                upload.close();
+            }
+            Await.until("room", TIMEOUT, () -> node.post("/counters/c/add?delta=0", "text/plain", large, "").code() == 200);
         }
     }
 

@@ -192,6 +192,9 @@ class ArchetypeIT {
                 socket.close();
             }
         }
+        for (int i = 0; i < 200; i++) {
+            assertEquals(503, client.get("/stock/A1").code(), "a request counts after its caller has left");
+        }
     }
 
     /** Sends only the head of a request, and returns the start of the answer. */
