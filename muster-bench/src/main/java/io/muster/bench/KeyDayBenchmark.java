@@ -8,8 +8,8 @@ import java.util.Locale;
 
 /**
  * Measures a day of 1,000 keyed writes a second on one node with default limits: the heap for each key, the snapshot,
- * and a restart after a crash. The node writes the last 20 minutes, and gets the earlier keys as {@link DayReceipts}. It
- * fails if a key is refused or forgotten.
+ * and a restart after a crash. The node writes the last 20 minutes, and gets the earlier keys as {@link DayReceipts}.
+ * It fails if a key is refused or forgotten.
  */
 public final class KeyDayBenchmark {
     private KeyDayBenchmark() {}

@@ -1,9 +1,5 @@
 package io.muster.example;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
-import java.net.Socket;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.testing.process.Answer;
@@ -12,8 +8,12 @@ import io.muster.testing.process.NodeClient;
 import io.muster.testing.process.ProcessCluster;
 import io.muster.testing.process.Verdict;
 import io.muster.testing.scale.Timeouts;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RequestLimitIT {
     private static final Duration TIMEOUT = Timeouts.minutes(2);
 
-    private static final String UNFINISHED_UPLOAD = "PUT /kv/file HTTP/1.1\r\nHost: localhost\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n";
+    private static final String UNFINISHED_UPLOAD = "PUT /kv/file HTTP/1.1\r\nHost: localhost\r\n"
+            + "Content-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n";
 
     @TempDir
     Path directory;
@@ -56,7 +57,8 @@ class RequestLimitIT {
     @Test
     void theBodiesInProgressAreBounded() throws Exception {
         List<Socket> uploads = new ArrayList<>();
-        try (ProcessCluster cluster = ProcessCluster.startWithoutProxies(1, directory, ExampleNodes.command("-Xmx256m"))) {
+        try (ProcessCluster cluster =
+                ProcessCluster.startWithoutProxies(1, directory, ExampleNodes.command("-Xmx256m"))) {
             cluster.awaitReady();
             NodeClient node = cluster.nodes().getFirst().http().within(TIMEOUT);
             for (int i = 0; i < 8; i++) {
@@ -64,13 +66,23 @@ class RequestLimitIT {
                 uploads.getLast().getOutputStream().write(UNFINISHED_UPLOAD.getBytes(StandardCharsets.UTF_8));
             }
             String large = "x".repeat(4 << 20);
-            Await.until("a refusal", TIMEOUT, () -> node.post("/counters/c/add?delta=0", "text/plain", large, "").code() == 503);
+            Await.until(
+                    "a refusal",
+                    TIMEOUT,
+                    () -> node.post("/counters/c/add?delta=0", "text/plain", large, "")
+                                    .code()
+                            == 503);
             assertEquals(200, node.get("/counters/c").code());
 
             for (Socket upload : uploads) {
                 upload.close();
             }
-            Await.until("room", TIMEOUT, () -> node.post("/counters/c/add?delta=0", "text/plain", large, "").code() == 200);
+            Await.until(
+                    "room",
+                    TIMEOUT,
+                    () -> node.post("/counters/c/add?delta=0", "text/plain", large, "")
+                                    .code()
+                            == 200);
         }
     }
 

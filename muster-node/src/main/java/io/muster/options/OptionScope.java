@@ -19,6 +19,7 @@ public record OptionScope(Options options, @Nullable KeyClaim claim) {
 
     /** A call that may throw. */
     public interface Call<T extends @Nullable Object, X extends Throwable> {
+        /** Makes the call. */
         T run() throws X;
     }
 

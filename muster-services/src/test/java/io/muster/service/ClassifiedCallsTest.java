@@ -264,6 +264,11 @@ class ClassifiedCallsTest extends KeyedFixture {
     }
 
     private void collections() {
+        jdkCollections();
+        otherCollections();
+    }
+
+    private void jdkCollections() {
         call(Role.KEYED, "ReplicatedCounter.increment/0", () -> counter().increment());
         call(Role.KEYED, "ReplicatedCounter.add/1", () -> counter().add(2));
         call(Role.KEYED, "ReplicatedCounter.set/1", () -> counter().set(7));
@@ -319,6 +324,9 @@ class ClassifiedCallsTest extends KeyedFixture {
         action(Role.REFUSED, "ReplicatedList.sort/1", () -> list().sort(null));
         action(Role.REFUSED, "ReplicatedList.subList/2", () -> list().subList(0, 2)
                 .clear());
+    }
+
+    private void otherCollections() {
         call(Role.KEYED, "ReplicatedMultimap.put/2", () -> multimap().put("a", "c"));
         call(Role.KEYED, "ReplicatedMultimap.put/3", () -> multimap().put("a", "c", DAY));
         call(Role.KEYED, "ReplicatedMultimap.putAll/2", () -> multimap().putAll("a", List.of("c")));
@@ -362,6 +370,12 @@ class ClassifiedCallsTest extends KeyedFixture {
     }
 
     private void otherServices() {
+        locksTopicsAndEntities();
+        jobsAndWorkflows();
+        schedulesAndOutbox();
+    }
+
+    private void locksTopicsAndEntities() {
         action(
                 Role.EXEMPT,
                 "ClusterLock.acquire/1",
@@ -409,6 +423,9 @@ class ClassifiedCallsTest extends KeyedFixture {
         call(Role.KEYED, "ClusterEntities.drop/2", () -> on().entities().drop(delayed, StoredMessage.State.DEAD));
         call(Role.REFUSED, "ClusterEntities.deleteState/2", () -> on().entities()
                 .deleteState("account", "a"));
+    }
+
+    private void jobsAndWorkflows() {
         call(Role.KEYED, "Jobs.enqueue/2", () -> on().jobs()
                 .enqueue(Mail::send, "a")
                 .key());
@@ -455,6 +472,9 @@ class ClassifiedCallsTest extends KeyedFixture {
         action(Role.REFUSED, "WorkflowExecution.retry/0", () -> desk().retry());
         action(Role.REFUSED, "WorkflowExecution.retry/1", () -> desk().retry(0));
         action(Role.REFUSED, "WorkflowExecution.retryAnew/1", () -> desk().retryAnew(0));
+    }
+
+    private void schedulesAndOutbox() {
         call(Role.KEYED, "StoredSchedules.put/5", () -> on().storedSchedules().put("s", daily, job(node), "h", PLAIN));
         action(Role.KEYED, "StoredSchedules.reschedule/2", () -> on().storedSchedules()
                 .reschedule("s", daily));

@@ -291,9 +291,7 @@ public final class MusterLifecycle {
         LOG.log(
                 Level.DEBUG,
                 () -> "node " + node.id() + " started with "
-                        + deployment.beans().size() + " replicated beans in groups "
-                        + deployment.byGroup().keySet() + ", and "
-                        + node.groups().size() + " groups in all");
+                        + deployment.beans().size() + " replicated beans in groups " + machines.keySet());
     }
 
     private BeanStateMachine machine(

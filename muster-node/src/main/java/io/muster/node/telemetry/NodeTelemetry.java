@@ -357,7 +357,8 @@ public final class NodeTelemetry
 
     @Override
     public byte @Nullable [] resultOf(String group, String key) {
-        return keys.apply(group).map(table -> WriteLookup.resultIn(table, key)).orElse(null);
+        var table = keys.apply(group);
+        return table.isEmpty() ? null : WriteLookup.resultIn(table.get(), key);
     }
 
     void share(HeapBudget budget) {

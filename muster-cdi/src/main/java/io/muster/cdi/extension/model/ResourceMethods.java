@@ -38,13 +38,6 @@ public final class ResourceMethods {
                                 "jakarta.ws.rs.core.StreamingOutput")::contains);
     }
 
-    /** Returns whether a method returns a sub-resource. */
-    public static boolean isLocator(Method method) {
-        return !hasVerb(method)
-                && Stream.of(method.getAnnotations())
-                        .anyMatch(each -> each.annotationType().getName().equals("jakarta.ws.rs.Path"));
-    }
-
     private static String signature(Class<?> type, Method method) {
         return method.getName() + Overrides.parameters(type, method);
     }

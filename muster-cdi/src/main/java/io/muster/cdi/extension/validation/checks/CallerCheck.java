@@ -106,17 +106,18 @@ final class CallerCheck {
         });
         new ObserverCheck(effects, container, fields, certain, problems)
                 .run(deployment.byClass().keySet());
-        for (BeanEffects.Effect effect : effects.all()) {
-            new CallerRoleCheck(effect.flow().application().bean(), effect.method(), effect.where(), problems)
-                    .inBean(effect);
-            new LocatorCheck(effect.flow(), effect.method(), effect.where(), certain, problems).run();
-            if (!effect.write()) {
-                new LocalTimeCheck(effects, problems)
-                        .check(effect.flow().application().bean(), effect.flow(), effect.where());
-            }
-            if (!called.contains(effect)) {
-                checkUnknownCallers(effect);
-            }
+        effects.all().forEach(this::checkRouted);
+    }
+
+    private void checkRouted(BeanEffects.Effect effect) {
+        Class<?> bean = effect.flow().application().bean();
+        new CallerRoleCheck(bean, effect.method(), effect.where(), problems).inBean(effect);
+        new LocatorCheck(effect.flow(), effect.method(), effect.where(), certain, problems).run();
+        if (!effect.write()) {
+            new LocalTimeCheck(effects, problems).check(bean, effect.flow(), effect.where());
+        }
+        if (!called.contains(effect)) {
+            checkUnknownCallers(effect);
         }
     }
 

@@ -78,7 +78,7 @@ record IdempotentWriteCheck(
         }
         if (isAnnotated(type)) {
             overrides.declared().stream()
-                    .filter(method -> ResourceMethods.isLocator(method) && !mentions(method.getReturnType()))
+                    .filter(method -> LocatorCheck.isLocator(method) && !mentions(method.getReturnType()))
                     .forEach(method -> problems.error(
                             DeploymentErrors.NO_RESOURCE_METHOD,
                             where(type, method),
