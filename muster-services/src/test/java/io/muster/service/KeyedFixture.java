@@ -1,6 +1,7 @@
 package io.muster.service;
 
 import io.muster.options.OptionScope;
+import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.EntityType;
@@ -38,9 +39,17 @@ abstract class KeyedFixture {
 
         @Rpc
         int balance();
+
+        @Rpc
+        int depositElsewhere();
     }
 
-    record StoredAccount(EntityContext context) implements Account {
+    record StoredAccount(EntityContext context, ClusterEntities entities) implements Account {
+        @Override
+        public int depositElsewhere() {
+            return entities.of(Account.class).get("elsewhere").deposit();
+        }
+
         @Override
         public int deposit() {
             int next = balance() + 1;
@@ -75,7 +84,10 @@ abstract class KeyedFixture {
                     on.jobs().register(new Mail(), "send", JobOptions.DEFAULT);
                     on.workflowRegistry().register(Desk.class, WorkflowOptions.named("desk"), Desk::new);
                     on.entities()
-                            .register(EntityType.builder("account", Account.class, StoredAccount::new)
+                            .register(EntityType.builder(
+                                            "account",
+                                            Account.class,
+                                            context -> new StoredAccount(context, on.entities()))
                                     .build());
                 },
                 Service.values());

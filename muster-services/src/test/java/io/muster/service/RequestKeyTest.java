@@ -173,6 +173,25 @@ class RequestKeyTest extends KeyedFixture {
     }
 
     @Test
+    void aBestEffortCallMayReadButNotWrite() throws Exception {
+        start(Map.of());
+        Account account = account("n2").client();
+        assertEquals(0, keyed("k", account::balance));
+        String refusal = assertThrows(RuntimeException.class, () -> keyed("k", account::depositElsewhere))
+                .getMessage();
+        assertTrue(refusal.contains("best-effort"), refusal);
+        assertEquals(1, account.depositElsewhere());
+    }
+
+    @Test
+    void theOrderOfAMapDoesNotDistinguishRepetitions() throws Exception {
+        start(Map.of());
+        var set = cluster.on("n1").collections().set("s", String.class);
+        assertTrue(keyed("k", () -> set.addAll(List.of("a", "b"))));
+        assertTrue(keyed("k", () -> set.addAll(List.of("b", "a"))));
+    }
+
+    @Test
     void fullCollectionsAnswerARepetitionAndLeaveANewKeyUnused() throws Exception {
         start(Map.of("muster.collections.max-bytes", "1MiB"));
         ReplicatedQueue<String> queue = cluster.on("n2").collections().queue("q", String.class);

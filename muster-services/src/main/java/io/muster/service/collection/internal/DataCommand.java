@@ -4,7 +4,10 @@ import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
+import io.muster.service.internal.RequestKey;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of the group {@code muster-data}. */
@@ -70,7 +73,22 @@ sealed interface DataCommand {
         SAME_HASH
     }
 
-    record PutAll(String name, String type, List<Bytes> keys, List<Bytes> values) implements MapWrite {}
+    record PutAll(String name, String type, List<Bytes> keys, List<Bytes> values) implements MapWrite {
+        /**
+         * Returns the command of a caller. Under a key it is sorted, because a repetition must be equal, and a map or
+         * set may have another order in another process.
+         */
+        static PutAll of(String name, String type, List<Bytes> keys, List<Bytes> values) {
+            if (!RequestKey.isPresent()) {
+                return new PutAll(name, type, keys, values);
+            }
+            SortedMap<Bytes, Bytes> sorted = new TreeMap<>();
+            for (int i = 0; i < keys.size(); i++) {
+                sorted.put(keys.get(i), values.get(i));
+            }
+            return new PutAll(name, type, List.copyOf(sorted.keySet()), List.copyOf(sorted.values()));
+        }
+    }
 
     /**
      * Puts entries, and replies only with their number, so that no old value is kept for a retry.

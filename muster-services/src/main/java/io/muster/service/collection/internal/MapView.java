@@ -106,7 +106,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
                         .mapToLong(Bytes::size)
                         .sum());
         return ((DataReply.Count)
-                        access.write(new DataCommand.PutAll(name(), access.type(), encodedKeys, encodedValues)))
+                        access.write(DataCommand.PutAll.of(name(), access.type(), encodedKeys, encodedValues)))
                 .value();
     }
 

@@ -70,7 +70,7 @@ record MultimapView<K, V>(DataAccess access, Keys<K> keys, Keys<V> values)
         access.admit(encoded.stream()
                 .mapToLong(value -> 2L * value.size() + prefix.size() + DataTable.ENTRY_OVERHEAD)
                 .sum());
-        return count(new DataCommand.PutAll(name(), access.type(), pairs, encoded));
+        return count(DataCommand.PutAll.of(name(), access.type(), pairs, encoded));
     }
 
     private int count(DataCommand.Typed command) {

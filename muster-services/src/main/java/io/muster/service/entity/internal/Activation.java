@@ -134,10 +134,10 @@ final class Activation {
         if (outdated.getAndSet(false)) {
             reset();
         }
-        return invoke(
-                method.method(),
-                object(method.component()),
-                decoded != null ? decoded : method.arguments().decode(arguments.array()));
+        Object target = object(method.component());
+        @Nullable
+        Object[] values = decoded != null ? decoded : method.arguments().decode(arguments.array());
+        return Turn.<@Nullable Object>runMethod(() -> invoke(method.method(), target, values));
     }
 
     private static @Nullable Object invoke(Method method, Object target, @Nullable Object[] arguments)

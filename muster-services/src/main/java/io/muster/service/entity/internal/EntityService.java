@@ -84,11 +84,18 @@ final class EntityService implements ClusterEntities {
         return shard;
     }
 
-    /** Returns the caller's context to send with a call, or null if it has none. */
-    CallContexts.@Nullable Values context() {
+    /**
+     * Returns the caller's context to send with a call, or null if it has none.
+     *
+     * @param forbidsWrites whether the call is a part of a keyed block, but carries no key
+     */
+    CallContexts.@Nullable Values context(boolean forbidsWrites) {
         WorkflowThread.forbid("an entity");
         SortedMap<String, String> values =
                 registry.contexts().capture(shards.node().telemetry().tracer());
+        if (forbidsWrites) {
+            values.put(Turn.FORBIDS_WRITES, "");
+        }
         return values.isEmpty() ? null : new CallContexts.Values(values);
     }
 

@@ -201,7 +201,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         if (!tell || !method.rpc().persisted()) {
             service.contexts().gate().beforeWait();
         }
-        CallContexts.Values context = service.context();
+        CallContexts.Values context = service.context(!method.rpc().persisted() && RequestKey.isPresent());
         if (!method.rpc().persisted()) {
             InboxCommand.Call call =
                     new InboxCommand.Call(address, method.name(), recorded.arguments(), callers, 0, context);

@@ -4,6 +4,8 @@ import io.muster.ServiceException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codes.ServiceCodes;
+import io.muster.options.KeyClaim;
+import io.muster.options.OptionScope;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.ShardGroupResolver;
 import io.muster.service.entity.internal.inbox.Address;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One run of an entity's code on one thread, with the state and the tells that it has produced. */
 final class Turn {
+    /** The context value of a best-effort call that a repeated request would make again. */
+    static final String FORBIDS_WRITES = "muster.forbids-writes";
+
     private static final ThreadLocal<@Nullable Turn> CURRENT = new ThreadLocal<>();
     private static final int TELLS_MAX = 1000;
     private static final int NESTED_MAX = 10_000;
@@ -74,6 +79,18 @@ final class Turn {
 
     static @Nullable Turn current() {
         return CURRENT.get();
+    }
+
+    /** Runs the method of the current turn, and refuses its writes if the caller's key cannot reach them. */
+    static <R extends @Nullable Object> R runMethod(OptionScope.Call<R, Exception> method) throws Exception {
+        Turn turn = current();
+        if (turn == null || turn.call == null || !turn.call.values().containsKey(FORBIDS_WRITES)) {
+            return method.run();
+        }
+        KeyClaim claim = KeyClaim.refusing(new IllegalStateException("the caller's key cannot cover a write in a"
+                + " best-effort method of an entity, so nothing was sent. Make the method persisted, or call it inside"
+                + " CallOptions.withoutKey()"));
+        return OptionScope.<R, Exception>call(OptionScope.ofRequest(claim), method);
     }
 
     /** Runs user code as this turn, and throws what it throws. */
