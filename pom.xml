@@ -78,6 +78,7 @@
     <transaction-api.version>2.0.1</transaction-api.version>
     <ws-rs-api.version>3.1.0</ws-rs-api.version>
     <microprofile-config.version>3.1</microprofile-config.version>
+    <microprofile-context.version>1.3</microprofile-context.version>
     <microprofile-health.version>4.0.1</microprofile-health.version>
     <microprofile-metrics.version>5.1.2</microprofile-metrics.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>

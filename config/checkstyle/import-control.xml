@@ -426,6 +426,7 @@
       <allow pkg="io.micrometer"/>
     </subpackage>
     <subpackage name="rest">
+      <allow pkg="org.eclipse.microprofile.context.spi"/>
       <allow pkg="jakarta.ws.rs"/>
       <!-- The binding of the management API. Applications list this released class by name, so it cannot move. -->
       <file name="ManagementResource">

@@ -101,7 +101,7 @@ public final class KeyClaim {
     @Override
     public String toString() {
         if (request != null || refusal != null) {
-            return "the key of a request with @IdempotentWrite";
+            return "the key of the request";
         }
         return key() == null ? "the command id " + id() : "the key '" + key() + "'";
     }

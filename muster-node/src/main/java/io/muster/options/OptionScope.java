@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
  * One execution of a block of {@code CallOptions}.
  *
  * @param claim the key or command id of this block or an enclosing one, or null
+ * @param inRequest whether this block or an enclosing one is that of a request
  */
-public record OptionScope(Options options, @Nullable KeyClaim claim) {
+public record OptionScope(Options options, @Nullable KeyClaim claim, boolean inRequest) {
     /** The scope of writes that no key covers. */
     public static final OptionScope WITHOUT_KEY =
-            new OptionScope(new Options(null, null, null, null, null, false, Coverage.NONE), null);
+            new OptionScope(new Options(null, null, null, null, null, false, Coverage.NONE), null, false);
 
     private static final ThreadLocal<@Nullable OptionScope> CURRENT = new ThreadLocal<>();
 
@@ -53,15 +54,16 @@ public record OptionScope(Options options, @Nullable KeyClaim claim) {
 
     /** Returns the scope of a block that begins on this thread. */
     public static OptionScope of(Options options) {
-        if (options.key != null || options.id != null) {
-            return new OptionScope(options, new KeyClaim(options, null, null));
-        }
-        return new OptionScope(options, options.coverage == Coverage.NONE ? null : claimOf(current()));
+        OptionScope outer = current();
+        KeyClaim inherited = options.coverage == Coverage.NONE ? null : claimOf(outer);
+        boolean hasOwn = options.key != null || options.id != null;
+        return new OptionScope(
+                options, hasOwn ? new KeyClaim(options, null, null) : inherited, outer != null && outer.inRequest);
     }
 
     /** Returns the scope of a resource method. */
     public static OptionScope ofRequest(KeyClaim claim) {
-        return new OptionScope(Options.of(null), claim);
+        return new OptionScope(Options.of(null), claim, true);
     }
 
     /** Returns the scope of the calling thread, or else that of its request, or null. */
@@ -70,6 +72,12 @@ public record OptionScope(Options options, @Nullable KeyClaim claim) {
         OptionScope scope = own == null ? RequestWrites.activeBlock() : own;
         // The dependents of deferred work run on the thread that completes it, but are not a part of the block.
         return scope != null && scope.claim != null && scope.claim.hasEnded() ? null : scope;
+    }
+
+    /** Returns the calling thread's own scope if it lies in the block of a request, or else null. */
+    public static @Nullable OptionScope currentInRequest() {
+        OptionScope own = CURRENT.get();
+        return own != null && own.inRequest ? own : null;
     }
 
     /** Returns the claim of a scope, or null if there is none. */
@@ -101,7 +109,7 @@ public record OptionScope(Options options, @Nullable KeyClaim claim) {
 
     /** Returns the scope for another run of deferred work, which then repeats its write under the same key. */
     OptionScope copy() {
-        return claim == null ? this : new OptionScope(options, claim.copy());
+        return claim == null ? this : new OptionScope(options, claim.copy(), inRequest);
     }
 
     /** Returns whether the key alone decides for a write in this scope. */

@@ -162,7 +162,8 @@ class KeyBudgetTest {
         assertTrue(first < 1000);
         assertEquals(0, state.keys().usage().receipts());
         MusterException refusal = admission.refusal(null, write("new", UNSET));
-        assertEquals(600 - first / 5.0, refusal.retryAfter().orElseThrow().toSeconds(), 2);
+        assertEquals(
+                600 - first / 5.0, (double) refusal.retryAfter().orElseThrow().toSeconds(), 2);
 
         now += 10 * MINUTE;
         assertEquals(first / 2, admitAll(admission, first / 2, 200, unmarked -> {}));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Answer;
+import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
 import io.muster.testing.scale.Timeouts;
 import io.quarkus.test.common.http.TestHTTPResource;
@@ -38,6 +39,30 @@ class LiteRepeatedRequestsTest {
                     Integer.parseInt(post(path, "").body()),
                     path);
         }
+    }
+
+    @Test
+    void aWriteKeepsItsKeyAfterTheRequestHasEnded() {
+        int before = Integer.parseInt(post("/receipts", "").body());
+        String key = UUID.randomUUID().toString();
+        assertEquals(200, post("/repeat-uni/late", key).code());
+        assertEquals(200, post("/repeat-uni/late", key).code());
+        NodeClient client = new NodeClient(root.getPort(), Timeouts.minutes(1));
+        Await.until("both attempts", Timeouts.minutes(1), () -> client.get("/repeat-uni/late")
+                .body()
+                .equals("2"));
+        assertEquals(before + 2, Integer.parseInt(post("/receipts", "").body()));
+    }
+
+    @Test
+    void anExemptionReachesTheLaterStepsOfItsUni() {
+        String key = UUID.randomUUID().toString();
+        Answer first = post("/repeat-uni/exempt", key);
+        assertEquals(200, first.code(), first::toString);
+        assertEquals(first, post("/repeat-uni/exempt", key));
+        assertEquals(
+                Integer.parseInt(first.body()) + 2,
+                Integer.parseInt(post("/receipts", "").body()));
     }
 
     @Test
