@@ -9,6 +9,8 @@ import io.muster.cdi.Replicated;
 import io.muster.lite.KeyedBlocksTest.Till;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.entity.ClusterEntities;
+import io.muster.service.entity.Rpc;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.inject.Inject;
@@ -136,6 +138,40 @@ class IdempotentWritesTest {
         }
     }
 
+    public interface Account {
+        @Rpc(persisted = true)
+        int deposit(int cents);
+    }
+
+    @ApplicationScoped
+    @IdempotentWrite
+    public static class Transfers {
+        @Inject
+        ClusterEntities entities;
+
+        @Inject
+        @Named("totals")
+        ReplicatedMap<String, Integer> totals;
+
+        @POST
+        public void calls() {
+            entities.of(Account.class).get("a").deposit(-1);
+            entities.of(Account.class).get("b").deposit(1);
+        }
+
+        @POST
+        public void tellAndMerge() {
+            entities.of(Account.class).ref("a").tell(account -> account.deposit(1));
+            totals.merge("a", 1, Integer::sum);
+        }
+
+        @POST
+        public void ownKeys(String order) {
+            entities.of(Account.class).ref("a").key(order).client().deposit(-1);
+            entities.of(Account.class).ref("b").key(order).client().deposit(1);
+        }
+    }
+
     public interface Payments {
         @POST
         void inherited();
@@ -208,6 +244,11 @@ class IdempotentWritesTest {
         assertEquals(
                 List.of("1155 OnlyServices.twice", "1157 OnlyServices.reads", "1158 OnlyServices.uncovered"),
                 findings(OnlyServices.class));
+    }
+
+    @Test
+    void theCallsOfEntitiesCountUnlessTheyMayHaveKeys() {
+        assertEquals(List.of("1155 Transfers.calls", "1155 Transfers.tellAndMerge"), findings(Transfers.class));
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.validation.flow.CallChain;
 import io.muster.cdi.extension.validation.flow.CallChain.Site;
+import io.muster.cdi.extension.validation.flow.CallTable;
 import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.codes.DeploymentErrors;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 record KeyedBlockCheck(
         DataFlow flow, String where, boolean intercepted, boolean propagated, Severity certain, Problems problems) {
-    /** The calls that certainly take the key. Other calls of services may have a key of their own. */
+    /** The calls that certainly need the key. Other calls of services may have a key of their own. */
     private static final Pattern TAKES_KEY = Pattern.compile("io/muster/(cdi/Bulk\\.commit(Async)?\\(.*|service/\\w+/("
             + "ReplicatedCounter\\.(increment\\(|add\\(J\\)|set\\(|compareAndSet\\().*"
             + "|ReplicatedQueue\\.(add\\(Ljava/lang/Object;\\)|addAll\\().*"
             + "|Replicated(Map|Multimap|Set|List|PriorityQueue|Ref|Once)\\.(put\\w*|add\\w*|set|remove|clear)\\(.*"
+            + "|ReplicatedMap\\.(merge|compute|computeIfPresent)\\(.*"
             + "|Jobs\\.enqueue\\(.*|JobType\\.(enqueue\\(Ljava/lang/Object;\\)|reschedule\\().*"
             + "|DurableTopic\\.publish.*|Workflow\\w+\\.signal\\(Ljava/lang/String;Ljava/lang/Object;\\).*))");
 
@@ -43,6 +46,7 @@ record KeyedBlockCheck(
     /** The operators that run their callback whenever the steps before it succeed. */
     private static final Pattern CONTINUES = Pattern.compile(STAGE
             + "\\.(then(Apply|Accept|Run|Compose)|whenComplete|handle)(Async)?"
+            + "|io/muster/service/entity/EntityRef\\.(call|tell)"
             + "|io/smallrye/mutiny/(Uni\\.(chain|flatMap|map|call|invoke)"
             + "|groups/UniOnItem\\.(transform|transformToUni|call|invoke)|groups/UniCreate\\.(item|deferred))");
 
@@ -119,13 +123,20 @@ record KeyedBlockCheck(
         flow.trace().calls.stream()
                 .filter(call -> call.effect().write())
                 .forEach(call -> writes.add(new Write(call.site(), call.effect().where())));
-        flow.sites()
-                .using(use ->
-                        TAKES_KEY.matcher(use.owner() + "." + use.method()).matches())
-                .forEach(site -> Optional.ofNullable(flow.sites().use(site))
-                        .filter(use -> use.owner().startsWith("io/muster/"))
-                        .ifPresent(use ->
-                                writes.add(new Write(site, use.owner().replaceAll(".*/", "") + "." + use.name()))));
+        // The analysis does not know which reference of an entity has a key of its own.
+        boolean ownKeys = flow.sites()
+                .using(use -> is(use, "io/muster/service/entity/EntityRef\\.key"))
+                .findAny()
+                .isPresent();
+        Predicate<ClassFile.Use> needsKey =
+                use -> TAKES_KEY.matcher(use.owner() + "." + use.method()).matches()
+                        || (!ownKeys
+                                && CallTable.isPersisted(use, flow.application().bean()));
+        flow.sites().using(needsKey).forEach(site -> Optional.ofNullable(
+                        flow.sites().use(site))
+                .filter(needsKey)
+                .ifPresent(
+                        use -> writes.add(new Write(site, use.owner().replaceAll(".*[/$]", "") + "." + use.name()))));
         return writes;
     }
 

@@ -306,12 +306,16 @@ public final class CallTable {
 
     /** Returns whether a call in the code of {@code user} changes the data of a service, or starts work. */
     public static boolean changesService(ClassFile.Use call, Class<?> user) {
-        return CHANGES_SERVICE.matcher(call.owner() + "." + call.name()).matches()
-                || Classes.load(call.owner(), user).filter(Class::isInterface).stream()
-                        .flatMap(type -> ClassMembers.declared(type::getMethods).stream())
-                        .filter(method -> Classes.signature(method).equals(call.method()))
-                        .flatMap(method -> Stream.of(method.getAnnotations()))
-                        .anyMatch(each -> PERSISTED.matcher(each.toString()).matches());
+        return CHANGES_SERVICE.matcher(call.owner() + "." + call.name()).matches() || isPersisted(call, user);
+    }
+
+    /** Returns whether a call in the code of {@code user} is a persisted call of an entity. */
+    public static boolean isPersisted(ClassFile.Use call, Class<?> user) {
+        return Classes.load(call.owner(), user).filter(Class::isInterface).stream()
+                .flatMap(type -> ClassMembers.declared(type::getMethods).stream())
+                .filter(method -> Classes.signature(method).equals(call.method()))
+                .flatMap(method -> Stream.of(method.getAnnotations()))
+                .anyMatch(each -> PERSISTED.matcher(each.toString()).matches());
     }
 
     /** Returns whether a descriptor names a service that code can change through a type of the JDK. */
