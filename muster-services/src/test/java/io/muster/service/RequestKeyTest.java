@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
+import io.muster.ServiceException;
 import io.muster.apply.KeySizes;
 import io.muster.service.collection.ReplicatedQueue;
 import io.muster.service.internal.RequestKey;
@@ -189,6 +191,22 @@ class RequestKeyTest extends KeyedFixture {
         var set = cluster.on("n1").collections().set("s", String.class);
         assertTrue(keyed("k", () -> set.addAll(List.of("a", "b"))));
         assertTrue(keyed("k", () -> set.addAll(List.of("b", "a"))));
+    }
+
+    @Test
+    void theKeyOfASignalWithStartOutlastsItsExecution() throws Exception {
+        start(Map.of());
+        var workflows = cluster.on("n2").workflows();
+        Callable<WorkflowHandle<String>> call =
+                () -> workflows.signalWithStart(Desk.class, "w", "open", "note", "a", null, StartOptions.DEFAULT);
+        WorkflowHandle<String> first = keyed("starts", call);
+        keyed("signals", call);
+        first.terminate("done");
+        first.delete();
+
+        assertEquals(first.runId(), keyed("starts", call).runId());
+        assertThrows(AlreadyAppliedException.class, () -> keyed("signals", call));
+        assertThrows(ServiceException.class, first::describe);
     }
 
     @Test

@@ -150,7 +150,7 @@ class ScaledDayTest {
             assertTrue(metric("n1", "used_bytes") < LIMIT * 5 / 4, "round " + round);
             if (round == 8) {
                 assertEquals(0, metric("n1", "receipts" + LABEL), "results stay while there is room");
-                assertEquals(8 * ROUND.toSeconds(), metric("n1", "oldest_result_seconds" + LABEL), 60);
+                assertEquals(8.0 * ROUND.toSeconds(), (double) metric("n1", "oldest_result_seconds" + LABEL), 60);
             }
             sim.jump(ROUND);
             sim.runFor(Duration.ofMillis(500));

@@ -75,7 +75,8 @@ public interface WorkflowEngine {
             long order,
             @Nullable String idempotencyKey,
             boolean generatedKey) {
-        Launch withKeys(@Nullable String once, boolean generated) {
+        /** Returns this launch with the idempotency key of its command. */
+        public Launch withKeys(@Nullable String once, boolean generated) {
             return new Launch(options, context, signal, order, once, generated);
         }
     }

@@ -125,12 +125,8 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             WriteOptions options = client.options();
             if (idempotencyKey != null) {
                 // A request may be repeated after another run has replaced the one that got its signal.
-                String run = RequestKey.isOpen()
-                        ? key.type() + "\0" + key.key()
-                        : room.runId().toString();
-                String text = run + "/" + round + "/" + idempotencyKey;
-                byte[] scoped = Bytes.sha256(text.getBytes(StandardCharsets.UTF_8));
-                options = options.withIdempotencyKey("signal/" + HexFormat.of().formatHex(scoped, 0, 16));
+                String run = RequestKey.isOpen() ? anyRun() : room.runId().toString();
+                options = options.withIdempotencyKey(signalKey(run, round, idempotencyKey));
             }
             JournalReply reply = engine.call(key, shard, new JournalCommand.Signal(key, signal, value), options);
             if (reply.status() == JournalReply.Status.OK) {
@@ -138,6 +134,25 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             }
         }
         throw Refusals.tooManySignals(key.type(), key.key());
+    }
+
+    private String anyRun() {
+        return key.type() + "\0" + key.key();
+    }
+
+    private static String signalKey(String run, int round, String idempotencyKey) {
+        String text = run + "/" + round + "/" + idempotencyKey;
+        return "signal/" + HexFormat.of().formatHex(Bytes.sha256(text.getBytes(StandardCharsets.UTF_8)), 0, 16);
+    }
+
+    /** Returns whether any run of this execution has received a signal under the key of a request. */
+    boolean hasReceived(String requestKey) {
+        for (int round = 0; ; round++) {
+            Optional<JournalReply> reply = client.stored(shard(), signalKey(anyRun(), round, requestKey));
+            if (reply.isEmpty() || reply.get().status() != JournalReply.Status.FULL) {
+                return reply.isPresent() && reply.get().status() == JournalReply.Status.OK;
+            }
+        }
     }
 
     @Override

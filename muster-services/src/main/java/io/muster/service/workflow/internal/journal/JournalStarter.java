@@ -1,14 +1,17 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.CommandRejectedException;
 import io.muster.Consistency;
 import io.muster.Host;
+import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.LogClock;
+import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
 import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartClient;
@@ -73,21 +76,38 @@ final class JournalStarter {
         RunKey key = new RunKey(type.name(), name);
         WorkflowEngine.Message signal = launch.signal();
         StoredStart stored = StoredStart.of(type, input, launch);
-        WorkflowEngine.Launched signalled = signal == null ? null : signalExisting(key, signal);
+        // The key of a request must outlast the execution, so the shard stores it too.
+        String requestKey = signal != null
+                        && RequestKey.isOpen()
+                        && !signal.idempotencyKey().isEmpty()
+                ? signal.idempotencyKey()
+                : null;
+        JournalExecution execution = new JournalExecution(engine, client, key);
+        WorkflowEngine.Launched signalled = requestKey == null
+                ? null
+                : execution
+                        .launchedUnder(requestKey + "/0")
+                        .filter(WorkflowEngine.Launched::created)
+                        .orElse(null);
+        signalled = signalled != null || signal == null ? signalled : signalExisting(key, signal);
         if (signalled != null) {
             return signalled;
         }
+        if (requestKey != null && execution.hasReceived(requestKey)) {
+            throw new AlreadyAppliedException(null);
+        }
         Host host = client.node().host();
         long deadline = Waits.deadline(host, client.options().timeout());
-        while (true) {
-            WorkflowEngine.Launched launched = startOnce(key, stored, launch);
+        for (int round = 0; ; round++) {
+            WorkflowEngine.Launched launched = requestKey == null
+                    ? startOnce(key, stored, launch)
+                    : startUnder(requestKey + "/" + round, key, stored, launch);
             if (signal == null || launched.created()) {
                 return launched;
             }
             try {
                 String id = signal.idempotencyKey();
-                new JournalExecution(engine, client, key)
-                        .signal(signal.name(), signal.value(), id.isEmpty() ? null : id);
+                execution.signal(signal.name(), signal.value(), id.isEmpty() ? null : id);
                 return launched;
             } catch (ServiceException e) {
                 // Repeats the start if the execution has closed meanwhile, so that the {@code ifClosed} option applies.
@@ -95,6 +115,16 @@ final class JournalStarter {
                     throw e;
                 }
             }
+        }
+    }
+
+    /** The command of a repetition differs in its trace, so a conflict only shows that the start was made. */
+    private WorkflowEngine.Launched startUnder(
+            String once, RunKey key, StoredStart start, WorkflowEngine.Launch launch) {
+        try {
+            return startOnce(key, start, launch.withKeys(once, false));
+        } catch (IdempotencyConflictException conflict) {
+            return new JournalExecution(engine, client, key).launchedUnder(once).orElseThrow(() -> conflict);
         }
     }
 
