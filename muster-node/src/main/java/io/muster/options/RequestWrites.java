@@ -21,6 +21,8 @@ public final class RequestWrites {
     private volatile @Nullable Supplier<@Nullable String> key;
     private @Nullable KeyClaim claim;
     private volatile @Nullable OptionScope block;
+    private volatile @Nullable Thread beganOn;
+    private volatile @Nullable Thread endedOn;
 
     /** Sets the source of the request's idempotency key, which returns null for none and throws if it is malformed. */
     public void takeKeyFrom(Supplier<@Nullable String> source) {
@@ -77,7 +79,11 @@ public final class RequestWrites {
     /** Returns the block of the request that the container has propagated to the calling thread, or null. */
     static @Nullable OptionScope activeBlock() {
         RequestWrites active = active();
-        return active == null ? null : active.block;
+        Thread thread = Thread.currentThread();
+        boolean answers = active != null
+                && active.endedOn != null
+                && (thread.equals(active.beganOn) || thread.equals(active.endedOn));
+        return active == null || answers ? null : active.block;
     }
 
     /** Returns the receiver of the outcome of one write in a scope. A later outcome replaces an unknown one. */
@@ -101,12 +107,19 @@ public final class RequestWrites {
 
     /** Returns whether a block covers this request. */
     public boolean hasBlock() {
-        return block != null;
+        return block != null && endedOn == null;
     }
 
-    /** Sets the scope of the request's threads that have none of their own. Null ends it. */
-    public void cover(@Nullable OptionScope scope) {
+    /** Sets the scope of the request's threads that have none of their own. */
+    public void cover(OptionScope scope) {
+        beganOn = Thread.currentThread();
+        endedOn = null;
         block = scope;
+    }
+
+    /** Ends the block for the threads that go on to answer the request. Its tasks on other threads keep the key. */
+    public void uncover() {
+        endedOn = Thread.currentThread();
     }
 
     /** Returns {@code APPLIED} if a write with a key was applied, or else {@code UNKNOWN} if one may have been. */

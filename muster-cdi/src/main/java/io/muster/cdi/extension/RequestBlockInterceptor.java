@@ -40,7 +40,7 @@ class RequestBlockInterceptor {
         OptionScope scope = OptionScope.ofRequest(claim);
         Runnable warn =
                 annotated && claim.key() != null ? UnusedKeys.watch(scope, method.getDeclaringClass()) : () -> {};
-        Runnable uncover = request == null ? () -> {} : () -> request.cover(null);
+        Runnable uncover = request == null ? () -> {} : request::uncover;
         call.getContextData().put(SCOPE, scope);
         if (request != null) {
             request.cover(scope);
