@@ -121,6 +121,7 @@ class GeneratedBlocksTest {
     @Priority(Interceptor.Priority.APPLICATION)
     public static class MovingInterceptor {
         @AroundInvoke
+        @SuppressWarnings("FutureReturnValueIgnored") // it is the result of the call
         Object around(InvocationContext call) throws Exception {
             CompletionStage<?> stage = (CompletionStage<?>) call.proceed();
             return CompletableFuture.supplyAsync(stage.toCompletableFuture()::join, Thread::startVirtualThread);

@@ -260,6 +260,7 @@ class RepeatedRequestsTest {
         }
 
         @Path("created")
+        @SuppressWarnings("UnnecessaryAssignment") // no container injects this instance
         public Once created() {
             Once created = new Once();
             created.till = till;
