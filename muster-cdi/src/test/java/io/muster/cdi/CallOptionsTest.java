@@ -1,9 +1,11 @@
 package io.muster.cdi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.options.OptionScope;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,7 +71,7 @@ class CallOptionsTest {
             stock.receive("nested", 1);
         });
         assertEquals(2, stock.level("nested"));
-        assertTrue(CallOptions.current().isEmpty());
+        assertNull(OptionScope.current());
     }
 
     @Test
