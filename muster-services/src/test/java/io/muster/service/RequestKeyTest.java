@@ -165,13 +165,21 @@ class RequestKeyTest extends KeyedFixture {
     }
 
     @Test
-    void anotherRequestToAWorkflowIsAConflict() throws Exception {
+    void aRequestToAWorkflowKeepsItsKeyAndItsArguments() throws Exception {
         start(Map.of());
         WorkflowHandle<String> desk = cluster.on("n1").workflows().start(Desk.class, "w", "open");
         assertEquals(1, keyed("k", () -> desk.request("ask", "a", Integer.class, null, DAY)));
         assertThrows(
                 IdempotencyConflictException.class,
                 () -> keyed("k", () -> desk.request("ask", "b", Integer.class, null, DAY)));
+
+        desk.terminate("replaced");
+        cluster.on("n1")
+                .workflows()
+                .start(Desk.class, "w", "open", StartOptions.DEFAULT.withIfClosed(StartOptions.IfClosed.REPLACE));
+        assertThrows(
+                AlreadyAppliedException.class,
+                () -> keyed("k", () -> desk.request("ask", "a", Integer.class, null, DAY)));
     }
 
     @Test

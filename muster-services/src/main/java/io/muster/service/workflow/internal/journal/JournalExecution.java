@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.WriteOptions;
@@ -145,12 +146,19 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         return "signal/" + HexFormat.of().formatHex(Bytes.sha256(text.getBytes(StandardCharsets.UTF_8)), 0, 16);
     }
 
-    /** Returns whether any run of this execution has received a signal under the key of a request. */
-    boolean hasReceived(String requestKey) {
+    /** Returns whether any run of this execution has received a signal or a request under the key of a block. */
+    boolean hasReceived(String blockKey) {
+        return launchedUnder(usableKey(blockKey)).isPresent();
+    }
+
+    /** Returns the first key for the command of a block under which the shard has stored no lack of room. */
+    private String usableKey(String blockKey) {
         for (int round = 0; ; round++) {
-            Optional<JournalReply> reply = client.stored(shard(), signalKey(anyRun(), round, requestKey));
-            if (reply.isEmpty() || reply.get().status() != JournalReply.Status.FULL) {
-                return reply.isPresent() && reply.get().status() == JournalReply.Status.OK;
+            String candidate = signalKey(anyRun(), round, blockKey);
+            if (client.stored(shard(), candidate)
+                    .filter(reply -> reply.status() == JournalReply.Status.FULL)
+                    .isEmpty()) {
+                return candidate;
             }
         }
     }
@@ -266,9 +274,15 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             throw Refusals.otherRequest(key.type(), key.key());
         }
         if (known == null) {
+            // The key of a block must outlast the run, so the shard stores it too.
+            String once = RequestKey.isOpen() && RequestKey.first() != null ? usableKey(id) : null;
+            if (launchedUnder(once).isPresent() && standing(id).request() == null) {
+                throw new AlreadyAppliedException(null);
+            }
             admit(shard, request.name(), request.value(), null);
             JournalCommand command = new JournalCommand.Request(key, id, request.name(), request.value());
-            if (engine.call(key, shard, command, client.options()).status() == JournalReply.Status.FULL) {
+            WriteOptions options = client.options().withIdempotencyKey(once);
+            if (engine.call(key, shard, command, options).status() == JournalReply.Status.FULL) {
                 throw Refusals.tooManySignals(key.type(), key.key());
             }
         }
