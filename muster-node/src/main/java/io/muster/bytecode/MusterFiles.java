@@ -14,7 +14,7 @@ final class MusterFiles {
             library(
                     "Group",
                     "[^/]+|(apply|auth|bytecode|codec|codes|config|discovery|duty|inspect|json|log|node"
-                            + "|platform|read|record|release|scope|snapshot|spi|status|tls|transport|wire)/.*"),
+                            + "|options|platform|read|record|release|scope|snapshot|spi|status|tls|transport|wire)/.*"),
             library("cdi/Replicated", "cdi/.*"),
             library("service/Service", "(service|sql)/.*"),
             library("testing/SimCluster", "testing/.*"),

@@ -121,9 +121,9 @@ class SavedStateTest {
         assertEquals(Journal.tableBytes(original), Journal.tableBytes(restored));
         assertEquals(original.duplicates(), restored.duplicates());
         assertTrue(restores > 20, restores + " restores");
-        // This log has no malformed command and no release.
-        for (Applied.Kind kind : EnumSet.complementOf(
-                EnumSet.of(Applied.Kind.REJECTED, Applied.Kind.PAUSED, Applied.Kind.UNSUPPORTED))) {
+        // This log has no malformed command, no release and no receipt.
+        for (Applied.Kind kind : EnumSet.complementOf(EnumSet.of(
+                Applied.Kind.REJECTED, Applied.Kind.PAUSED, Applied.Kind.UNSUPPORTED, Applied.Kind.ALREADY_APPLIED))) {
             assertTrue(kinds.getOrDefault(kind, 0) > 5, kinds.toString());
         }
     }
