@@ -8,6 +8,7 @@ import io.muster.testing.process.NodeClient;
 import io.muster.testing.process.ProcessCluster;
 import io.muster.testing.process.Verdict;
 import io.muster.testing.scale.Timeouts;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,8 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 class RequestLimitIT {
     private static final Duration TIMEOUT = Timeouts.minutes(2);
 
-    private static final String UNFINISHED_UPLOAD = "PUT /kv/file HTTP/1.1\r\nHost: localhost\r\n"
-            + "Content-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n";
+    private static final String UNFINISHED_UPLOAD = """
+            PUT /kv/file HTTP/1.1\r
+            Host: localhost\r
+            Content-Type: text/plain\r
+            Transfer-Encoding: chunked\r
+            \r
+            """;
 
     @TempDir
     Path directory;
@@ -62,7 +68,9 @@ class RequestLimitIT {
             cluster.awaitReady();
             NodeClient node = cluster.nodes().getFirst().http().within(TIMEOUT);
             for (int i = 0; i < 8; i++) {
-                uploads.add(new Socket("127.0.0.1", cluster.nodes().getFirst().httpPort()));
+                uploads.add(new Socket(
+                        InetAddress.getLoopbackAddress(),
+                        cluster.nodes().getFirst().httpPort()));
                 uploads.getLast().getOutputStream().write(UNFINISHED_UPLOAD.getBytes(StandardCharsets.UTF_8));
             }
             String large = "x".repeat(4 << 20);
