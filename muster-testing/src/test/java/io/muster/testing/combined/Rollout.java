@@ -114,7 +114,10 @@ final class Rollout {
                 .filter(id -> isOutdated(id)
                         && !Build.WORKING.contains(cluster.ledger(id).build()))
                 .count();
-        return 2 * broken > members.size()
+        long present = members.stream()
+                .filter(id -> cluster.isUp(id) || !run.setup.isTemporary(id))
+                .count();
+        return 2 * broken > present
                 && running.stream().noneMatch(id -> cluster.ledger(id).build() == run.monitor.activeBuild());
     }
 
