@@ -322,7 +322,12 @@ final class SnapshotFiles implements SnapshotStore {
         if (part != null) {
             discard(part);
         }
+        boolean had = !marks(group).isEmpty();
         snapshots.forget(group);
+        if (had) {
+            // A snapshot that came back after a power loss would be taken for one of the group's successor.
+            device.forceDirectory(DIRECTORY);
+        }
     }
 
     /**

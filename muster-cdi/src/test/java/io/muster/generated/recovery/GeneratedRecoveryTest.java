@@ -63,6 +63,15 @@ class GeneratedRecoveryTest {
     }
 
     @Test
+    void theSnapshotOfARetiredGroupDoesNotReturnAfterAPowerLoss(@TempDir Path directory) throws IOException {
+        try (Builds builds = new Builds(directory);
+                RetirementRun run = new RetirementRun(28_014_978, builds.of(Edition.FIRST), this::count)) {
+            report(28_014_978, run::run, run::timeline);
+        }
+        assertEquals(List.of(), failures);
+    }
+
+    @Test
     void theMigrationOfANewClusterIsNotForgottenAfterAPowerLoss(@TempDir Path directory) throws IOException {
         try (Builds builds = new Builds(directory)) {
             // The only node loses power before its first snapshot, and starts a build without that migration.
