@@ -47,10 +47,11 @@ class GeneratedRecoveryTest {
                 try (RetirementRun run = new RetirementRun(seed, builds.of(Edition.FIRST), this::count)) {
                     report(seed, run::run, run::timeline);
                 }
+                // Mutants name this test, and a seed that fails waits long.
+                assertEquals(List.of(), failures);
             }
         }
         System.out.println(RETIREMENTS.count() + " seeds: " + coverage);
-        assertEquals(List.of(), failures);
     }
 
     @Test
