@@ -162,7 +162,8 @@ final class RetirementRun implements AutoCloseable {
             lacking.remove(node);
             start(node, false);
             runUpTo(5_000);
-            assertFalse(write(node) && wiped.size() > nodes.size() / 2, "wiped members have begun the group again");
+            boolean serves = write(node) || sim.node(node).glance(DEFAULT_GROUP).ready();
+            assertFalse(serves && wiped.size() > nodes.size() / 2, "wiped members have begun the group again");
         }
         if (wiped.size() > nodes.size() / 2) {
             retire(nodes);
