@@ -193,6 +193,20 @@ class RequestKeyTest extends KeyedFixture {
         assertEquals(1, account.depositElsewhere());
     }
 
+    record Price(String text) {}
+
+    @Test
+    void aRepeatedPutReturnsTheValueThatTheFirstHasReplaced() throws Exception {
+        start(Map.of());
+        var prices = cluster.on("n1").collections().map("prices", String.class, Price.class);
+        prices.put("a", new Price("old"));
+        for (String between : List.of("x", "y")) {
+            assertEquals(new Price("old"), keyed("k", () -> prices.put("a", new Price("new"))));
+            prices.put("a", new Price(between));
+            run(1);
+        }
+    }
+
     @Test
     void theOrderOfAMapDoesNotDistinguishRepetitions() throws Exception {
         start(Map.of());

@@ -244,6 +244,6 @@ class TlsTest {
         TestCa.replace(file, OTHER);
         Await.until(
                 "the peer is disconnected", Probe.TIMEOUT, () -> node.metrics().get("muster_members_healthy") == 1);
-        assertNull(node.status().warning());
+        Await.until("the warning ends", Probe.TIMEOUT, () -> node.status().warning() == null);
     }
 }
