@@ -161,6 +161,7 @@ public final class ServiceCodes {
     public static final String MESSAGES_SKIPPED = "MUSTER-0973";
 
     // Work that needs attention
+    public static final String COUNT_NEAR_LIMIT = "MUSTER-0989";
     public static final String WORK_STUCK = "MUSTER-0991";
     public static final String FAILURE_DROPPED = "MUSTER-0992";
     public static final String COMPENSATIONS_SKIPPED = "MUSTER-0993";

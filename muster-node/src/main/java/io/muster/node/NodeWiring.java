@@ -189,6 +189,7 @@ final class NodeWiring {
                 reconciler(factory, table, storage),
                 directory,
                 clients(access, parts, router));
+        NodeLimits.watch(parts);
         MetricsCollector metrics = new MetricsCollector(parts, transport, shared.network, admission, storage.log());
         RemoteSnapshots snapshots = exchangeSnapshots(parts, metadata.current().incarnation());
         MembershipRequests members = new MembershipRequests(parts, new ShardMover(parts, directory));

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * The conditions exist from before bootstrap until the node stops. Thread-safe.
  */
 public final class Watches implements Conditions {
-    private static final int OPEN_MAX = 10_000;
+    /** The most conditions that callers may wait for. */
+    public static final int OPEN_MAX = 10_000;
 
     private final String group;
     private final MusterConfig config;
@@ -131,6 +132,11 @@ public final class Watches implements Conditions {
 
     int open() {
         return open.size();
+    }
+
+    /** Returns the number of conditions that callers wait for. */
+    public int count() {
+        return OPEN_MAX - permits.availablePermits();
     }
 
     private <T> CompletableFuture<T> when(Function<GroupView, @Nullable T> condition) {

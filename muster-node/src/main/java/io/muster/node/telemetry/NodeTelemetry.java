@@ -7,6 +7,7 @@ import io.muster.apply.IdempotencyKeys;
 import io.muster.apply.KeySizes;
 import io.muster.apply.MalformedEnvelopeException;
 import io.muster.apply.WriteLookup;
+import io.muster.config.CountLimits;
 import io.muster.config.HeapBudget;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -31,6 +32,7 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +41,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Exporters and gauges are application code. Their first failure is logged, and none reaches the node's threads.
  */
 public final class NodeTelemetry
-        implements Telemetry, KeySizes, LatencySource, HeapBudget.Source, CopyPause.Source, AbandonedGroups.Source {
+        implements Telemetry,
+                CountLimits.Source,
+                KeySizes,
+                LatencySource,
+                HeapBudget.Source,
+                CopyPause.Source,
+                AbandonedGroups.Source {
     private volatile Function<String, Optional<IdempotencyKeys>> keys = group -> Optional.empty();
+    private final CountLimits limits = new CountLimits();
     private final CopyPause pause = new CopyPause();
     private volatile @Nullable HeapBudget heap;
     private volatile AbandonedGroups abandoned = AbandonedGroups.NONE;
@@ -68,6 +77,7 @@ public final class NodeTelemetry
     NodeTelemetry(String node, long sampleEvery) {
         this.node = node;
         this.sampleEvery = sampleEvery;
+        limits.watch(new CountLimits.Limit("added metrics", ADDED_MAX, false, "use fewer label values"), this::added);
     }
 
     public LatencyHistogram commit() {
@@ -118,11 +128,18 @@ public final class NodeTelemetry
         if (name.startsWith("muster_")) {
             return size < 2 * ADDED_MAX;
         }
-        if (size >= ADDED_MAX) {
+        if (size >= ADDED_MAX && added() >= ADDED_MAX) {
             throw new IllegalStateException(
                     "cannot add '" + name + "' to " + ADDED_MAX + " metrics: use fewer label values");
         }
         return true;
+    }
+
+    /** Returns the number of the application's metrics. */
+    private int added() {
+        return (int) Stream.concat(counters.keySet().stream(), gauges.keySet().stream())
+                .filter(name -> !name.startsWith("muster_"))
+                .count();
     }
 
     void addTo(Map<String, Long> values) {
@@ -368,6 +385,11 @@ public final class NodeTelemetry
     @Override
     public HeapBudget heapBudget() {
         return Objects.requireNonNull(heap);
+    }
+
+    @Override
+    public CountLimits countLimits() {
+        return limits;
     }
 
     @Override

@@ -74,6 +74,9 @@ public final class Levels {
     /** Shards: entity states that an administrator imports. */
     public static final int IMPORTED_STATES = 8;
 
+    /** Locks: a reserve of rate limiters for each rate. Topics: a full table drops the unused topics. */
+    public static final int NO_LOCK_OUTS = 9;
+
     /** The floor of the shards, of the topics, and of the locks and schedules. */
     public static final int FLOOR = 8;
 

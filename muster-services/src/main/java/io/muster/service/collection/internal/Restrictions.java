@@ -1,11 +1,14 @@
 package io.muster.service.collection.internal;
 
+import io.muster.config.CountLimits;
+import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** Stores, for each restricted collection name, the claims that a node's ticket must have to use it. */
 final class Restrictions {
@@ -23,6 +26,15 @@ final class Restrictions {
         rules = tables.table("restrictions", String.class, Rule.class);
         rules.index(
                 (name, before, after) -> published.compute(name, (key, old) -> after == null ? null : after.claims()));
+    }
+
+    /** Reports the counts of a member's replica. */
+    void watch(CountLimits limits) {
+        limits.watch(new Limit("restricted names", NAMES_MAX, true, "call unrestrict"), published::size);
+        limits.watchEach(
+                new Limit("claims of a name", CLAIMS_MAX, true, "call unrestrict, and require fewer claims"),
+                () -> published.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
+                        .size())));
     }
 
     /** Returns the claims that a collection requires. Any thread may call this method. */

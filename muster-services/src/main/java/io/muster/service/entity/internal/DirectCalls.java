@@ -29,7 +29,7 @@ final class DirectCalls {
     static final DirectResponse MOVED = new DirectResponse.Refused("its shard is moving");
 
     private static final int PAGE_ELEMENTS = 256;
-    private static final int STREAMS_MAX = 1000;
+    static final int STREAMS_MAX = 1000;
     private static final Duration STREAM_IDLE = Duration.ofSeconds(30);
 
     private final EntityWorker worker;
@@ -275,5 +275,9 @@ final class DirectCalls {
             return all;
         });
         open.forEach(this::close);
+    }
+
+    int openStreams() {
+        return worker.locked(streams::size);
     }
 }

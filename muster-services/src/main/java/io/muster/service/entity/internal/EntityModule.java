@@ -3,6 +3,8 @@ package io.muster.service.entity.internal;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.config.CountLimits;
+import io.muster.config.CountLimits.Limit;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.entity.internal.inbox.InboxCommand;
@@ -26,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles the entities of one node on its shards. */
@@ -79,6 +82,7 @@ public final class EntityModule implements ServiceModule, ProblemSource {
                         DirectRequest.TOPIC,
                         body -> serve(node.host(), Objects.requireNonNull(DirectRequest.CODEC.decode(body)), ""));
         node.requests().serve(NestedRequest.TOPIC, body -> serveNested(node.host(), body));
+        watchLimits(CountLimits.of(node));
         node.telemetry().gauge("muster_entities_active", registry.instances()::get);
         for (StoredMessage.State state : StoredMessage.State.values()) {
             node.telemetry()
@@ -143,6 +147,18 @@ public final class EntityModule implements ServiceModule, ProblemSource {
             });
         }
         return response.thenApply(DirectResponse.CODEC::encode);
+    }
+
+    private void watchLimits(CountLimits limits) {
+        limits.watch(
+                new Limit("entity instances", EntityWorker.INSTANCES_MAX, false, "end calls sooner, or add members"),
+                () -> workers.values().stream().mapToInt(EntityWorker::busy).sum());
+        limits.watchEach(
+                new Limit("entity streams of a shard", DirectCalls.STREAMS_MAX, false, "close streams sooner"),
+                () -> workers.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                each -> each.getKey().name(),
+                                each -> each.getValue().direct().openStreams())));
     }
 
     @Override

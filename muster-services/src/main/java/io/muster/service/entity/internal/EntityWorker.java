@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the entities of one shard while this node leads it. An entity has threads only while it has work. */
 final class EntityWorker implements PartWorker {
-    private static final int INSTANCES_MAX = 10_000;
+    static final int INSTANCES_MAX = 10_000;
 
     /**
      * Once a node has this many entities in memory, each new one evicts an idle one. The number is below {@code
@@ -120,6 +120,12 @@ final class EntityWorker implements PartWorker {
     /** Returns an id that no other worker in the cluster returns. */
     String newId() {
         return leader.shard().name() + "/" + leader.token() + "/" + lastId.incrementAndGet();
+    }
+
+    /** Returns the number of entities in memory that cannot be evicted now. */
+    int busy() {
+        return locked(() -> (int)
+                entities.values().stream().filter(entity -> !entity.idle()).count());
     }
 
     /** Returns the entity if it is in memory. Needs the lock. */

@@ -12,4 +12,8 @@ public sealed interface RateCommand extends CoordinationCommand {
     /** Like {@link Reserve}, but also accepted while the limiter is in use with other periods. */
     @Added(level = Levels.RATE_PERIODS)
     record AddPeriod(Reserve reserve) implements RateCommand {}
+
+    /** Like {@link AddPeriod}, but a limiter that the table has no room for may use the reserve of its rate. */
+    @Added(level = Levels.NO_LOCK_OUTS)
+    record BeyondTable(Reserve reserve) implements RateCommand {}
 }

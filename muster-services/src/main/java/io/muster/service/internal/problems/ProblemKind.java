@@ -58,7 +58,7 @@ public enum ProblemKind {
         return create("", subject, cause, count, example);
     }
 
-    private Problem create(String node, String subject, String cause, long count, String example) {
+    Problem create(String node, String subject, String cause, long count, String example) {
         return new Problem(
                 label(),
                 title,

@@ -62,6 +62,7 @@ public final class ProblemMonitor {
             MusterNode node, boolean posts, Supplier<Optional<String>> unready, List<ProblemSource> sources) {
         ProblemMonitor monitor = new ProblemMonitor(node, posts, new NodeProblems(node, unready), sources);
         monitor.add(ClockProblems.start(node));
+        monitor.add(new LimitProblems(node));
         // The series must exist before the first failure, or Prometheus sees no increase.
         NewFailures.counter(node).add(0);
         node.listen(monitor.status::hear);

@@ -9,6 +9,7 @@ import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
@@ -22,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Acquires locks and semaphore permits, and retries after a lost message, a new leader or a lapsed lease. */
 final class LockRequests {
-    static final int NAMES_MAX = 100_000;
-    static final int WAITERS_MAX = 10_000;
-    static final int READERS_MAX = 10_000;
+    static final Limit NAMES = new Limit("locks", 100_000, true, "release locks sooner, or let one guard more");
+    static final Limit WAITERS = new Limit("requests for a lock", 10_000, true, "wait less long, or use a queue");
+    static final Limit READERS = new Limit("readers of a lock", 10_000, true, "release read locks sooner");
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
@@ -81,7 +82,7 @@ final class LockRequests {
             host.sleep(Duration.ZERO);
             checkRunning();
             try {
-                checkBounds(name, shared);
+                checkBounds(request);
                 return attempt(request);
             } catch (CallInterruptedException e) {
                 Thread.interrupted();
@@ -105,21 +106,25 @@ final class LockRequests {
         }
     }
 
-    private void checkBounds(String name, boolean shared) {
-        String full = queries.load(name).map(load -> full(name, shared, load)).orElse(null);
+    private void checkBounds(Request request) {
+        String full =
+                queries.load(request.name()).map(load -> full(request, load)).orElse(null);
         if (full != null) {
             throw new OverloadedException(full, Driver.IDLE, null);
         }
     }
 
-    private static @Nullable String full(String name, boolean shared, LockQueries.Load load) {
-        if (shared && load.holders() >= READERS_MAX) {
-            return "the table of " + READERS_MAX + " readers of the lock '" + Namespace.plain(name) + "'";
+    private static @Nullable String full(Request request, LockQueries.Load load) {
+        String name = Namespace.plain(request.name());
+        if (request.shared() && load.holders() >= READERS.max()) {
+            return "the table of " + READERS.max() + " readers of the lock '" + name + "'";
         }
-        if (load.waiters() >= WAITERS_MAX) {
-            return "the queue of " + WAITERS_MAX + " requests for the lock '" + Namespace.plain(name) + "'";
+        if (load.waiters() >= WAITERS.max()) {
+            return "the queue of " + WAITERS.max() + " requests for the lock '" + name + "'";
         }
-        return load.waiters() < 0 && load.names() >= NAMES_MAX ? "the table of " + NAMES_MAX + " locks" : null;
+        // Elections have limits of their own, so that locks never keep a singleton, schedule or consumer from running.
+        boolean adds = load.waiters() < 0 && !request.election();
+        return adds && load.names() >= NAMES.max() ? "the table of " + NAMES.max() + " locks" : null;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // LeaseKeeper repeats a failed withdrawal

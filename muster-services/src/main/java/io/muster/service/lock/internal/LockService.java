@@ -6,6 +6,8 @@ import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.NotReadyException;
 import io.muster.OverloadedException;
+import io.muster.config.CountLimits;
+import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -36,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -45,7 +48,10 @@ import java.util.function.Consumer;
 public final class LockService implements Locks {
     private static final int PERMITS_MAX = 10_000;
     private static final int PAGE_MAX = 1000;
-    private static final int CAMPAIGNS_MAX = 10_000;
+    private static final Limit ELECTIONS = campaignsOf("elections");
+    private static final Limit CONSUMERS = campaignsOf("durable consumers");
+    private static final Limit SINGLETONS = campaignsOf("singletons");
+    private static final Limit SCHEDULES = campaignsOf("schedules");
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final LockQueries queries;
@@ -59,6 +65,7 @@ public final class LockService implements Locks {
     private final Driver expirer;
     private final Runnable unsubscribe;
     private final Set<Campaign> campaigns = new LinkedHashSet<>();
+    private final Map<Limit, Integer> campaignCounts = new ConcurrentHashMap<>();
     private volatile boolean stopping;
     private volatile long graceEnd;
 
@@ -90,6 +97,20 @@ public final class LockService implements Locks {
         keeper.start();
         if (!group.onClient()) {
             expirer.start(new LeaseExpirer(group, table, ttl)::step);
+            watchLimits(CountLimits.of(group.node()));
+        }
+    }
+
+    private static Limit campaignsOf(String kind) {
+        return new Limit(kind, 10_000, false, "close those that this node no longer needs");
+    }
+
+    private void watchLimits(CountLimits limits) {
+        limits.watch(LockRequests.NAMES, () -> group.local(table::names));
+        limits.watchEach(LockRequests.WAITERS, () -> group.local(() -> table.crowded(LockRequests.WAITERS, true)));
+        limits.watchEach(LockRequests.READERS, () -> group.local(() -> table.crowded(LockRequests.READERS, false)));
+        for (Limit kind : List.of(ELECTIONS, CONSUMERS, SINGLETONS, SCHEDULES)) {
+            limits.watch(kind, () -> campaignCounts.getOrDefault(kind, 0));
         }
     }
 
@@ -226,7 +247,7 @@ public final class LockService implements Locks {
 
     private AutoCloseable campaign(String name, BiConsumer<Held, BooleanSupplier> onElected, boolean withGrace) {
         WorkflowThread.forbid("an election");
-        return start(stored(name), tenure -> {
+        return start(stored(name), withGrace ? CONSUMERS : ELECTIONS, tenure -> {
             // On cancellation, report the lock as lost: the callback cannot otherwise learn that it must end.
             tenure.onCancel(() -> tenure.giveUp(withGrace && stopping));
             onElected.accept(holds.elected(tenure.hold()), tenure::interruptedFromOutside);
@@ -236,26 +257,31 @@ public final class LockService implements Locks {
         });
     }
 
-    /** Starts a campaign for a stored name. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the callback only updates the set
+    /** Starts a campaign for the stored name of a singleton or schedule. */
     public Campaign start(String stored, Campaign.Work work) {
+        return start(stored, Namespace.SINGLETON.contains(stored) ? SINGLETONS : SCHEDULES, work);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback only updates the set
+    private Campaign start(String stored, Limit kind, Campaign.Work work) {
         Campaign campaign = new Campaign(host, CopyPause.of(group.node()), requests, stored, work);
         synchronized (this) {
             if (stopping) {
                 throw new NotReadyException(ClusterStatus.Phase.STOPPING, "the node is stopping", null);
             }
-            if (campaigns.size() >= CAMPAIGNS_MAX) {
-                throw new OverloadedException(
-                        "the table of " + CAMPAIGNS_MAX + " elections, singletons and schedules", Driver.IDLE, null);
+            if (campaignCounts.getOrDefault(kind, 0) >= kind.max()) {
+                throw new OverloadedException("the table of " + kind.max() + " " + kind.name(), Driver.IDLE, null);
             }
+            campaignCounts.merge(kind, 1, Integer::sum);
             campaigns.add(campaign);
             campaign.start();
         }
-        campaign.finished().thenRun(() -> forget(campaign));
+        campaign.finished().thenRun(() -> forget(campaign, kind));
         return campaign;
     }
 
-    private synchronized void forget(Campaign campaign) {
+    private synchronized void forget(Campaign campaign, Limit kind) {
+        campaignCounts.merge(kind, -1, Integer::sum);
         campaigns.remove(campaign);
     }
 

@@ -2,6 +2,7 @@ package io.muster.service.lock.internal;
 
 import io.muster.ApplyContext;
 import io.muster.codec.type.Added;
+import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
@@ -327,6 +328,19 @@ public final class LockTable {
     int holders(String name) {
         Line line = lines.get(name);
         return line == null ? 0 : line.holding.size();
+    }
+
+    /** Returns the number of holders or waiters of each name at which it is near a limit. */
+    Map<String, Integer> crowded(Limit limit, boolean waiters) {
+        Map<String, Integer> found = new HashMap<>();
+        lines.forEach((name, line) -> {
+            // The holders of a semaphore are bounded by its permits.
+            int count = waiters ? line.waiting.size() : line.permits() == 1 ? line.holding.size() : 0;
+            if (limit.isNear(count)) {
+                found.put(Namespace.plain(name), count);
+            }
+        });
+        return found;
     }
 
     int names() {

@@ -3,6 +3,7 @@ package io.muster.service.lock.internal;
 import io.muster.CallInterruptedException;
 import io.muster.Host;
 import io.muster.MusterException;
+import io.muster.NotReadyException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
@@ -112,6 +113,13 @@ final class RateLimiters {
         if (reply instanceof CoordinationReply.OtherPeriod) {
             reply = group.call(new RateCommand.AddPeriod(command));
         }
+        if (reply instanceof CoordinationReply.Busy) {
+            try {
+                reply = group.call(new RateCommand.BeyondTable(command));
+            } catch (NotReadyException olderMember) {
+                throw failure(demand, reply);
+            }
+        }
         if (!(reply instanceof CoordinationReply.Permits permits)) {
             throw failure(demand, reply);
         }
@@ -133,9 +141,9 @@ final class RateLimiters {
                     ServiceException.Reason.CONFLICT,
                     "the rate limiter '" + demand.name() + "' is in use with a period of " + other.periodMillis()
                             + " ms, and cannot add one of "
-                            + demand.rate().period().toMillis() + " ms: use at most " + RateTable.PERIODS_MAX
+                            + demand.rate().period().toMillis() + " ms: use at most " + RateTable.PERIODS.max()
                             + " periods for a name");
         }
-        return new OverloadedException("the table of " + RateTable.NAMES_MAX + " rate limiters", Driver.IDLE, null);
+        return new OverloadedException("the table of " + RateTable.NAMES.max() + " rate limiters", Driver.IDLE, null);
     }
 }

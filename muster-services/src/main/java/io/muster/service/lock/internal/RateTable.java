@@ -2,7 +2,10 @@ package io.muster.service.lock.internal;
 
 import io.muster.ApplyContext;
 import io.muster.codec.type.Added;
+import io.muster.config.CountLimits;
+import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.Levels;
+import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
@@ -12,11 +15,14 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +33,16 @@ import org.jspecify.annotations.Nullable;
  * and its permits count in all of them.
  */
 public final class RateTable {
-    /** The most limiters in use at a time. */
-    static final int NAMES_MAX = 100_000;
+    /** The limiters in use at a time, apart from those in the reserve. */
+    static final Limit NAMES = new Limit("rate limiters", 100_000, true, "use fewer names, or shorter periods");
+
+    /**
+     * The further limiters that each rate may have. The limiters of one purpose, such as those of all users, share a
+     * rate. They thus cannot keep a limiter with another rate out.
+     */
+    private static final int RESERVE_OF_RATE = 1000;
+
+    private static final int RESERVE_MAX = 20 * RESERVE_OF_RATE;
 
     /**
      * The number of time slices of a period. The reservations of a slice share a batch, which bounds the size of a row.
@@ -39,7 +53,7 @@ public final class RateTable {
     private static final long CLOCK_LEAD_MAX = 30_000;
 
     /** The most periods of one limiter in use at a time. */
-    static final int PERIODS_MAX = 8;
+    static final Limit PERIODS = new Limit("periods of a rate limiter", 8, true, "use another name for each period");
 
     /** Separates the name from the period in the key of a limiter's additional window. No name contains it. */
     private static final String SEPARATOR = "\n";
@@ -47,6 +61,11 @@ public final class RateTable {
     private final TreeSet<String> further = new TreeSet<>();
     private final Table<String, Window> windows;
     private final Timers<String> idle;
+    private final Table<String, Share> reserve;
+    private final Map<Share, Integer> reserveByRate = new HashMap<>();
+
+    /** The rate in whose reserve a window counts. */
+    record Share(int limit, long period) {}
 
     /** Several permits that all count as reserved at {@code time}, the time of the latest one. */
     record Batch(long time, int permits) {}
@@ -104,6 +123,11 @@ public final class RateTable {
     public RateTable(Tables tables) {
         this.windows = tables.table("rate-windows", String.class, Window.class);
         this.idle = tables.timers("rate-idle", String.class);
+        this.reserve = tables.table("rate-reserve", String.class, Share.class);
+        reserve.index((key, before, after) -> reserveByRate.merge(
+                Objects.requireNonNull(after == null ? before : after),
+                after == null ? -1 : 1,
+                (count, change) -> count + change == 0 ? null : count + change));
         windows.index((key, before, after) -> {
             if (after == null) {
                 further.remove(key);
@@ -113,14 +137,30 @@ public final class RateTable {
         });
     }
 
+    /** Reports the counts of this table, which {@code group} holds. */
+    public void watch(ServiceGroup<?, ?> group) {
+        CountLimits limits = CountLimits.of(group.node());
+        limits.watch(NAMES, () -> group.local(windows::size));
+        limits.watchEach(
+                PERIODS,
+                () -> group.local(() -> further.stream()
+                        .collect(Collectors.toMap(
+                                key -> key.substring(0, key.indexOf(SEPARATOR)),
+                                key -> 2,
+                                (count, one) -> count + 1))));
+    }
+
     /**
      * Applies a reservation, and creates a window for its period if the limiter has none. The reply is {@code Busy}
-     * if the table is full.
-     *
-     * @param mayAddPeriod whether a limiter that has a window may get another for a new period; if not, the reply is
-     *     {@code OtherPeriod}
+     * if the table is full, and {@code OtherPeriod} if the limiter may not get another window.
      */
-    public CoordinationReply reserve(RateCommand.Reserve command, boolean mayAddPeriod, ApplyContext context) {
+    public CoordinationReply apply(RateCommand rate, ApplyContext context) {
+        RateCommand.Reserve command =
+                switch (rate) {
+                    case RateCommand.Reserve plain -> plain;
+                    case RateCommand.AddPeriod add -> add.reserve();
+                    case RateCommand.BeyondTable beyond -> beyond.reserve();
+                };
         long now = context.time().toEpochMilli();
         SortedMap<String, Window> others = windowsOf(command.name(), context);
         for (String key : others.keySet()) {
@@ -132,18 +172,29 @@ public final class RateTable {
         Window longest = others.values().stream()
                 .max(Comparator.comparingLong(Window::period))
                 .orElse(null);
-        if (longest != null && (!mayAddPeriod || others.size() >= PERIODS_MAX)) {
+        if (longest != null && (rate instanceof RateCommand.Reserve || others.size() >= PERIODS.max())) {
             return new CoordinationReply.OtherPeriod(longest.period());
-        } else if (windows.size() >= NAMES_MAX) {
+        }
+        Share share = new Share(command.limit(), command.periodMillis());
+        boolean full = windows.size() - reserve.size() >= NAMES.max();
+        if (full && !(rate instanceof RateCommand.BeyondTable && hasReserve(share))) {
             return new CoordinationReply.Busy();
-        } else if (longest == null) {
-            return reserve(command, command.name(), List.of(), others, context);
         }
         // Permits that are reserved for later count as used now, so that their waiters do not block the new period.
-        List<Batch> inherited = longest.batches().stream()
-                .map(batch -> new Batch(Math.min(now, batch.time()), batch.permits()))
-                .toList();
-        return reserve(command, command.name() + SEPARATOR + command.periodMillis(), inherited, others, context);
+        List<Batch> inherited = (longest == null ? List.<Batch>of() : longest.batches())
+                .stream()
+                        .map(batch -> new Batch(Math.min(now, batch.time()), batch.permits()))
+                        .toList();
+        String key = longest == null ? command.name() : command.name() + SEPARATOR + command.periodMillis();
+        CoordinationReply reply = reserve(command, key, inherited, others, context);
+        if (full && windows.find(key) != null) {
+            reserve.put(key, share);
+        }
+        return reply;
+    }
+
+    private boolean hasReserve(Share share) {
+        return reserveByRate.getOrDefault(share, 0) < RESERVE_OF_RATE && reserve.size() < RESERVE_MAX;
     }
 
     private CoordinationReply reserve(
@@ -207,6 +258,7 @@ public final class RateTable {
         Window window = stored.seenBy(context);
         if (window.end() <= context.time().toEpochMilli()) {
             windows.remove(name);
+            reserve.remove(name);
             idle.cancel(name);
             return null;
         }

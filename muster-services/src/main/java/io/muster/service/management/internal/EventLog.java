@@ -1,6 +1,7 @@
 package io.muster.service.management.internal;
 
 import io.muster.Host;
+import io.muster.config.CountLimits;
 import io.muster.json.Json;
 import io.muster.service.internal.EventFilter;
 import io.muster.service.internal.Names;
@@ -43,6 +44,12 @@ final class EventLog {
     EventLog(Host host, Instant started) {
         this.host = host;
         this.prefix = started.toEpochMilli() + "-";
+    }
+
+    void watch(CountLimits limits) {
+        limits.watch(
+                new CountLimits.Limit("event streams", STREAMS_MAX, false, "close dashboards, or poll events/recent"),
+                streams::get);
     }
 
     synchronized void add(String type, Map<String, ? extends @Nullable Object> fields) {

@@ -7,6 +7,7 @@ import io.muster.MusterNode;
 import io.muster.Outcome;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.CountLimits;
 import io.muster.json.Json;
 import io.muster.service.Services;
 import io.muster.service.backup.internal.ClusterErasure;
@@ -106,6 +107,7 @@ public final class ManagementApi {
         Instant started = node.host().clock().instant();
         access = new Access(node);
         EventLog log = new EventLog(node.host(), started);
+        log.watch(CountLimits.of(node));
         events = log;
         perMinute = node.config().get(ServiceKeys.MANAGEMENT_CHANGES_PER_MINUTE);
         changes = new RateLimit(node.host()::nanoTime, perMinute);

@@ -6,6 +6,8 @@ import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.CountLimits;
+import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.RequestKey;
@@ -31,10 +33,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Queues}, and decides whether a queue has room for new work. This class is thread-safe. */
 public final class QueueClient implements Queues {
+    private static final Limit QUEUES =
+            new Limit("queues of a shard", QueueState.QUEUES_MAX, true, "delete queues, or use queue keys for tenants");
     private static final ShardQuery<String, QueueState.Settings> SETTINGS =
             ShardQuery.of(QueueState.PART, "settings", String.class, QueueState.Settings.class, QueueState::settings);
     private static final ShardQuery<Boolean, QueueNames> NAMES = ShardQuery.of(
@@ -77,6 +82,8 @@ public final class QueueClient implements Queues {
                         (state, none) -> new QueueNames(state.tickets().queues())),
                 config.limits().keySet());
         ShardLayout layout = client.layout();
+        CountLimits.of(client.node()).watchEach(QUEUES, () -> layout.all().stream()
+                .collect(Collectors.toMap(ShardId::name, shard -> (int) client.peek(shard, QueueState::defined))));
         shards.lead(QueueState.PART, leader -> {
             Map<String, QueueLimits> own = new TreeMap<>(config.limits());
             own.keySet().removeIf(queue -> !home(layout, queue).equals(leader.shard()));

@@ -364,4 +364,9 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         });
         return List.copyOf(names);
     }
+
+    /** Returns the number of queues that count against {@link #QUEUES_MAX}. */
+    int defined() {
+        return settings.size();
+    }
 }

@@ -32,6 +32,11 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
         return tasks;
     }
 
+    /** Returns the rate limiters, for queries. */
+    RateTable rates() {
+        return rates;
+    }
+
     private void vacated(String name, ApplyContext context) {
         tasks.vacated(name, context);
     }
@@ -43,7 +48,7 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
 
     @Override
     public int level() {
-        return Levels.ORDERLY_STOPS;
+        return Levels.NO_LOCK_OUTS;
     }
 
     @Override
@@ -53,6 +58,9 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
 
     @Override
     public int level(CoordinationCommand command) {
+        if (command instanceof RateCommand.BeyondTable) {
+            return Levels.NO_LOCK_OUTS;
+        }
         if (command instanceof TaskCommand.Stopping) {
             return Levels.ORDERLY_STOPS;
         }
@@ -85,8 +93,7 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
         }
         return switch (command) {
             case LockCommand lock -> locks.apply(lock, context);
-            case RateCommand.Reserve reserve -> rates.reserve(reserve, false, context);
-            case RateCommand.AddPeriod add -> rates.reserve(add.reserve(), true, context);
+            case RateCommand rate -> rates.apply(rate, context);
             case TaskCommand task -> tasks.apply(task, context);
         };
     }

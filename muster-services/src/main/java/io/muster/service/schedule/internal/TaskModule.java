@@ -63,6 +63,9 @@ public final class TaskModule implements ServiceModule, ProblemSource {
                 new ScheduleService(group, state, locks, contexts, stalls),
                 new TaskInventory(group, state),
                 TimerDriver.start(group, new TaskCommand.Tick(), TaskCommand.SetClock::new, stalls.timersOf(group)));
+        if (!group.onClient()) {
+            state.rates().watch(group);
+        }
         var unused = stalls.watch(running().schedules()::stalls);
         unused = stalls.watch(locks::stalls);
     }

@@ -7,6 +7,8 @@ import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.OverloadedException;
 import io.muster.codec.TypeCodec;
+import io.muster.config.CountLimits;
+import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.UserFailures;
@@ -31,7 +33,8 @@ import java.util.function.Predicate;
  */
 final class SubscriberConditions {
     private static final String REQUEST_TOPIC = "muster-topics-subscribers";
-    private static final int OPEN_MAX = 1000;
+    private static final Limit OPEN =
+            new Limit("conditions on subscribers", 1000, false, "cancel the futures that are not needed");
 
     /** The subscribers of one node by topic. In a request, the numbers are zero. */
     record Counts(SortedMap<String, Integer> byTopic) {
@@ -49,6 +52,7 @@ final class SubscriberConditions {
     SubscriberConditions(TransientHub hub, MusterNode node) {
         this.hub = hub;
         this.node = node;
+        CountLimits.of(node).watch(OPEN, open::size);
         node.requests().serve(REQUEST_TOPIC, body -> {
             SortedMap<String, Integer> counts = new TreeMap<>(decode(body));
             counts.replaceAll((topic, zero) -> (int) hub.subscribers(topic).count());
@@ -81,9 +85,9 @@ final class SubscriberConditions {
     private CompletableFuture<List<Member>> await(Condition condition) {
         WorkflowThread.forbid("a topic");
         open.removeIf(each -> each.future.isDone());
-        if (open.size() >= OPEN_MAX) {
-            return CompletableFuture.failedFuture(new OverloadedException(
-                    "the list of " + OPEN_MAX + " conditions on subscribers", Driver.IDLE, null));
+        if (open.size() >= OPEN.max()) {
+            return CompletableFuture.failedFuture(
+                    new OverloadedException("the list of " + OPEN.max() + " " + OPEN.name(), Driver.IDLE, null));
         }
         open.add(condition);
         if (stopped) {

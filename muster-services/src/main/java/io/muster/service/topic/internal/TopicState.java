@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.ApplyContext;
+import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Evictable;
@@ -27,8 +28,8 @@ import java.util.function.Supplier;
 final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
     static final String GROUP = "muster-topics";
 
-    private static final int TOPICS_MAX = 10_000;
-    private static final int CONSUMERS_MAX = 100;
+    static final Limit TOPICS = new Limit("durable topics", 10_000, true, "delete topics, or use fewer names");
+    static final Limit CONSUMERS = new Limit("consumers of a topic", 100, true, "delete the unused consumers");
 
     /** The notice that the consumers of a topic may have work. */
     record Changed(String topic) {}
@@ -126,8 +127,11 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
             return refusal;
         }
         if (state.topics.find(name) == null) {
-            if (state.topics.size() >= TOPICS_MAX) {
-                return TopicReply.refused(Kind.FULL, "the table of " + TOPICS_MAX + " topics");
+            if (state.topics.size() >= TOPICS.max() && state.all.level() >= Levels.NO_LOCK_OUTS) {
+                state.unusedTopics().forEach(this::drop);
+            }
+            if (state.topics.size() >= TOPICS.max()) {
+                return TopicReply.refused(Kind.FULL, "the table of " + TOPICS.max() + " topics");
             }
             state.topics.put(name, new Topic(type, 0, 0, 0, Retention.DEFAULT));
             // Skip offsets even in a new topic: entries that a recovery has lost may have created it and used them.
@@ -139,8 +143,15 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         return reply;
     }
 
+    /** Deletes an unused topic. Its name may return, and must then get new offsets. */
+    private void drop(String name) {
+        long next = state.offsets(name).offset(state.topics.require(name).next());
+        state.droppedOffsets.set(Math.max(state.droppedOffsets.value(), next));
+        delete(name);
+    }
+
     private void skipLostOffsets(String name) {
-        long floor = state.recoveries.floor();
+        long floor = Math.max(state.recoveries.floor(), state.droppedOffsets.value());
         if (floor > 0) {
             Topic topic = state.topics.require(name);
             state.jumps.put(name, state.offsets(name).from(topic.first(), topic.next(), floor));
@@ -374,9 +385,9 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
     private TopicReply join(TopicCommand.Join join) {
         Party key = new Party(join.topic(), join.consumer());
         if (state.checkpoints.find(key) == null) {
-            if (state.consumers(join.topic()).size() >= CONSUMERS_MAX) {
+            if (state.consumers(join.topic()).size() >= CONSUMERS.max()) {
                 return TopicReply.refused(
-                        Kind.FULL, "the " + CONSUMERS_MAX + " consumers of topic '" + join.topic() + "'");
+                        Kind.FULL, "the " + CONSUMERS.max() + " consumers of topic '" + join.topic() + "'");
             }
             state.checkpoints.put(key, state.topics.require(join.topic()).first());
         }

@@ -2,6 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Counter;
 import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Evictable;
 import io.muster.service.internal.Levels;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated state of the durable topics, and its queries. The rows hold positions; see {@link Offsets}. */
@@ -65,6 +67,9 @@ final class TopicTables {
 
     /** The log time at which each topic last lost messages within a retention that the application has set. */
     final Table<String, Long> cuts = all.table("cuts", String.class, Long.class);
+
+    /** A number above every offset of the topics that a full table has dropped. */
+    final Counter droppedOffsets = all.counter("dropped-offsets");
 
     final Recoveries recoveries = new Recoveries(all);
     final Timers<String> expiry = all.timers("expiry", String.class);
@@ -116,6 +121,28 @@ final class TopicTables {
             }
         }
         known.below = below;
+    }
+
+    /** Returns the topics without messages and consumers, whose retention is the default. */
+    List<String> unusedTopics() {
+        return topics.rows().entrySet().stream()
+                .filter(each -> each.getValue().first == each.getValue().next
+                        && each.getValue().retention.equals(Retention.DEFAULT)
+                        && consumers(each.getKey()).isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns the number of topics that count against their limit. */
+    int usedTopics() {
+        return topics.size()
+                - (all.level() >= Levels.NO_LOCK_OUTS ? unusedTopics().size() : 0);
+    }
+
+    /** Returns the number of consumers of each topic that has one. */
+    Map<String, Integer> consumerCounts() {
+        return consumers.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
+                .size()));
     }
 
     /** Returns the size of the messages that nobody waits for: the handled ones, or all of an unread TRIM topic. */

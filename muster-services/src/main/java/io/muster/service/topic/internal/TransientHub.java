@@ -7,6 +7,8 @@ import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codec.TypeCodec;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.CountLimits;
+import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
@@ -28,6 +30,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +41,17 @@ final class TransientHub {
     /** How often producers and conditions look for subscribers. */
     static final Duration PERIOD = Duration.ofMillis(250);
 
-    private static final int SUBSCRIBERS_MAX = 10_000;
+    private static final String CLOSE = "close those that are not needed, or spread them over more nodes";
+    private static final Limit OF_TOPIC = new Limit("subscribers of a topic", 10_000, false, CLOSE);
+
+    /** Exceeds the limit of one topic, so that no topic keeps the subscribers of the others out. */
+    private static final Limit SUBSCRIBERS = new Limit("subscribers", 2 * OF_TOPIC.max(), false, CLOSE);
 
     /**
      * The most producers on a node. Each may have one request open to each member, and all services share a limit of
      * 1,000 open requests.
      */
-    private static final int PRODUCERS_MAX = 256;
+    private static final Limit PRODUCERS = new Limit("producers", 256, false, CLOSE);
 
     record Message(String topic, String type, Bytes value) {
         /** Returns an upper bound on the bytes that this message takes in a queue or a request. */
@@ -88,6 +95,11 @@ final class TransientHub {
                         .nextLong(1L << 50);
         this.maintenance = Driver.forUserCode(node.host(), "muster-topic-channels");
         this.conditions = new SubscriberConditions(this, node);
+        CountLimits limits = CountLimits.of(node);
+        limits.watch(SUBSCRIBERS, subscribers::size);
+        limits.watch(PRODUCERS, producers::size);
+        limits.watchEach(OF_TOPIC, () -> subscribers.stream()
+                .collect(Collectors.toMap(TransientSubscriber::topic, each -> 1, Integer::sum)));
         // These request handlers are never removed; they end with the node.
         node.requests().serve(REQUEST_TOPIC, body -> {
             Batch batch = Objects.requireNonNull(Batch.CODEC.decode(body));
@@ -123,8 +135,9 @@ final class TransientHub {
     }
 
     void add(TransientSubscriber<?> subscriber) {
-        if (subscribers.size() >= SUBSCRIBERS_MAX) {
-            throw new OverloadedException("the " + SUBSCRIBERS_MAX + " subscribers of this node", Driver.IDLE, null);
+        requireRoom(SUBSCRIBERS, subscribers.size());
+        if (subscribers.size() >= OF_TOPIC.max()) {
+            requireRoom(OF_TOPIC, subscribers(subscriber.topic()).count());
         }
         subscribers.add(subscriber);
         if (stopped) {
@@ -134,10 +147,7 @@ final class TransientHub {
     }
 
     void add(String topic, ChannelProducer<?> producer) {
-        if (producers.size() >= PRODUCERS_MAX) {
-            throw new OverloadedException(
-                    "the list of " + PRODUCERS_MAX + " producers of this node", Driver.IDLE, null);
-        }
+        requireRoom(PRODUCERS, producers.size());
         if (producers.putIfAbsent(topic, producer) != null) {
             throw new ServiceException(
                     ServiceCodes.PRODUCER_EXISTS,
@@ -151,10 +161,16 @@ final class TransientHub {
         startMaintenance();
     }
 
+    private static void requireRoom(Limit limit, long count) {
+        if (count >= limit.max()) {
+            throw new OverloadedException("this node's list of " + limit.max() + " " + limit.name(), Driver.IDLE, null);
+        }
+    }
+
     void remove(TransientSubscriber<?> subscriber) {
         synchronized (ended) {
             ended.put(subscriber.id(), new Ended(subscriber, node.host().nanoTime()));
-            if (ended.size() > SUBSCRIBERS_MAX) {
+            if (ended.size() > OF_TOPIC.max()) {
                 ended.remove(ended.keySet().iterator().next());
             }
         }

@@ -166,6 +166,11 @@ public final class WorkflowMonitor {
                 null);
     }
 
+    /** Lists a warning about a limit of one execution, which no node counts between its changes. */
+    public void listWarning(String type, String message) {
+        stalls.listWarning(type, message);
+    }
+
     /** Reports a signal of another type than the code expects. */
     public void signalSetAside(String type, String key, String signal, String reason) {
         count("muster_workflow_signals_set_aside_total", type);

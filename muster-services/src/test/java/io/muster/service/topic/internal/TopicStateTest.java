@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.service.LogEntry;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.EventPosition;
+import io.muster.service.internal.Levels;
+import io.muster.service.topic.Retention;
 import io.muster.service.topic.TopicStatus;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -149,5 +153,41 @@ class TopicStateTest {
         apply(new TopicCommand.Seek(TOPIC, "mailer", 1));
         apply(new TopicCommand.Evict(TOPIC, 0, ROOM));
         assertEquals(1, tables.status(TOPIC, TYPE).firstOffset());
+    }
+
+    /** Fills the table with topics whose one message has expired, and three that are in use in different ways. */
+    private void fillTable() {
+        for (int i = 0; i < TopicState.TOPICS.max() - 3; i++) {
+            apply(new TopicCommand.Publish("reply-" + i, TYPE, List.of(VALUE), Long.MAX_VALUE));
+        }
+        LogEntry later = LogEntry.at(Duration.ofDays(8).toMillis());
+        while (tables.bytes() > 0) {
+            state.apply(new TopicCommand.Tick(), later);
+        }
+        apply(new TopicCommand.Join("consumed", TYPE, "mailer"));
+        apply(new TopicCommand.Publish("unread", TYPE, List.of(VALUE), ROOM));
+        apply(new TopicCommand.Retain(
+                "retained", TYPE, new Retention(Duration.ofDays(1), ROOM, Retention.Policy.TRIM)));
+    }
+
+    @Test
+    void aFullTableDropsTheUnusedTopicsAndReusesNoOffset() {
+        fillTable();
+        var publish = new TopicCommand.Publish(TOPIC, TYPE, List.of(VALUE), ROOM);
+        tables.all.reach(Levels.FLOOR);
+        assertEquals(TopicReply.Kind.FULL, state.apply(publish, LogEntry.at(0)).kind());
+        assertEquals(10_000, tables.usedTopics());
+
+        tables.all.reach(Levels.NO_LOCK_OUTS);
+        assertEquals(3, tables.usedTopics());
+        apply(publish);
+
+        assertEquals(
+                Set.of(TOPIC, "consumed", "unread", "retained"),
+                tables.topics.rows().keySet());
+        assertEquals(
+                1,
+                state.apply(new TopicCommand.Publish("reply-7", TYPE, List.of(VALUE), ROOM), LogEntry.at(0))
+                        .orThrow());
     }
 }

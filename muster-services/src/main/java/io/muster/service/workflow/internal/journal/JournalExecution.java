@@ -4,6 +4,7 @@ import io.muster.AlreadyAppliedException;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.WriteOptions;
+import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
@@ -42,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 /** The calls on one execution of the built-in engine. They read and write the shard of its key. */
 record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCommand, JournalReply> client, RunKey key)
         implements StoredExecution {
+    private static final Limit SIGNALS = new Limit(
+            "unread signals of an execution", JournalTables.SIGNALS_MAX, false, "receive them, or send fewer");
+
     /** A waiting caller notices within this time that its execution is gone. */
     private static final Duration RECHECK = Duration.ofSeconds(30);
 
@@ -324,7 +328,10 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         }
         // A signal that is awaited lets accepted work finish, so no bound applies to it.
         if (room.bounded()) {
-            if (room.unread() >= JournalTables.SIGNALS_MAX) {
+            if (SIGNALS.isNear(room.unread())) {
+                engine.catalog().monitor().listWarning(key.type(), SIGNALS.message());
+            }
+            if (room.unread() >= SIGNALS.max()) {
                 throw Refusals.tooManySignals(key.type(), key.key());
             }
             engine.room().require(shard, value.size() + JournalRoom.ROW_BYTES);

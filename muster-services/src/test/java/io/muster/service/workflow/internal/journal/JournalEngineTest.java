@@ -10,6 +10,7 @@ import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
+import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.workflow.Task;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowHandle;
@@ -423,6 +424,8 @@ class JournalEngineTest extends WorkflowEngineContract {
 
         var deaf = start("deaf", steps("-"));
         IntStream.range(0, 1000).forEach(number -> deaf.signal("n", number));
+        assertTrue(cluster.on("n2").unwrap(ProblemMonitor.class).view().problems().stream()
+                .anyMatch(problem -> problem.cause().contains("1000 unread signals of an execution")));
         assertThrows(OverloadedException.class, () -> deaf.signal("n", 1000));
         deaf.signal("go", "");
         assertEquals("done", deaf.join(LIMIT));

@@ -116,12 +116,13 @@ public final class JournalWorker implements PartWorker {
                         .cancelledAgain(again.key().type(), again.key().key());
             case Notice.TimeIgnored(RunKey key, long wanted, boolean ended) ->
                 engine.catalog().monitor().timeIgnored(key.type(), key.key(), wanted, ended);
-            case Notice.Large large ->
-                Driver.LOG.log(
-                        Level.WARNING,
-                        ServiceCodes.JOURNAL_HALF_FULL + " the journal of workflow " + large.key()
-                                + " is half full; it is parked at " + JournalTables.SLOTS_MAX
-                                + " steps or 4 MiB. Call continueAsNew");
+            case Notice.Large(RunKey key) -> {
+                String journal = ServiceCodes.JOURNAL_HALF_FULL + " the journal of ";
+                String full = " is half full; it is parked at " + JournalTables.SLOTS_MAX
+                        + " steps or 4 MiB. Call continueAsNew";
+                Driver.LOG.log(Level.WARNING, journal + "workflow " + key + full);
+                engine.catalog().monitor().listWarning(key.type(), journal + "an execution" + full);
+            }
         }
     }
 
