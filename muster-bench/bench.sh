@@ -17,6 +17,7 @@
 #   bench.sh capacity            heap of nodes, shards, entities and workflows
 #   bench.sh keys [writes [entity calls]] heap, write rate and restart of a node with a day of idempotency keys
 #   bench.sh day [rate [heap MiB [result chars]]] a day of 1,000 keyed writes a second: heap, snapshots, restart after a crash
+#   bench.sh heap [secs [heap MiB [FLAG ...]]] saturating writes with 60 % of the heap live: refusals, elections, forced collections
 #   bench.sh clients             cost of 500 idle clients
 #   bench.sh growth [closed [fill secs [waits]]] a workflow with many long waits; a restart with many closed workflows
 #   bench.sh soak [jobs [in flight]] three node processes with default limits take three million jobs; exits 1 unless they stay steady
@@ -53,6 +54,7 @@ case "${1:-}" in
     capacity) program=CapacityBenchmark; flags="-Xmx1g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1" ;;
     keys) program=KeysBenchmark; flags=-Xmx1434m ;;
     day) program=KeyDayBenchmark; flags=-Xmx64m ;;
+    heap) program=HeapBenchmark; flags=-Xmx64m ;;
     soak) program=SoakBenchmark; flags="-Xmx128m -XX:+UseSerialGC" ;;
     *) echo "Unknown benchmark '${1:-}'. The first lines of $0 list the benchmarks." >&2; exit 2 ;;
 esac

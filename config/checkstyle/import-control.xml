@@ -37,6 +37,7 @@
     <allow class="io.muster.snapshot.SnapshotStore"/>
   </subpackage>
   <subpackage name="config">
+    <allow pkg="javax.management"/>
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.spi"/>
   </subpackage>
@@ -289,6 +290,10 @@
     <subpackage name="components">
       <disallow pkg="io.muster.node.(admin|backup|bootstrap|shutdown)" regex="true"/>
       <disallow pkg="io.muster.node" exact-match="true"/>
+    </subpackage>
+    <subpackage name="heap">
+      <allow pkg="io.muster.node.(telemetry|threads|loop|groups|components|heap)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="backup">
       <disallow pkg="io.muster.node.(admin|shutdown)" regex="true"/>

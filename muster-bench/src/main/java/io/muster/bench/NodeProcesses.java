@@ -6,6 +6,7 @@ import io.muster.testing.proxy.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -21,8 +22,9 @@ final class NodeProcesses {
         return start(program, number, ports, directory, word, "-Xmx1g");
     }
 
-    /** Like the other {@code start}, with the JVM's option for the heap. A restarted node continues its log. */
-    static Process start(Class<?> program, int number, List<Integer> ports, Path directory, String word, String heap)
+    /** Like the other {@code start}, with the JVM's options. A restarted node continues its log. */
+    static Process start(
+            Class<?> program, int number, List<Integer> ports, Path directory, String word, String... flags)
             throws IOException {
         StringBuilder peers = new StringBuilder();
         for (int i = 0; i < NODES; i++) {
@@ -32,17 +34,19 @@ final class NodeProcesses {
                     .append("=127.0.0.1:")
                     .append(ports.get(i));
         }
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        heap,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        program.getName(),
-                        "n" + (number + 1),
-                        Integer.toString(ports.get(number)),
-                        peers.toString(),
-                        directory.resolve("n" + (number + 1)).toString(),
-                        word)
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path")));
+        command.addAll(List.of(flags));
+        command.addAll(List.of(
+                program.getName(),
+                "n" + (number + 1),
+                Integer.toString(ports.get(number)),
+                peers.toString(),
+                directory.resolve("n" + (number + 1)).toString(),
+                word));
+        return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.appendTo(
                         directory.resolve("n" + (number + 1) + ".log").toFile()))
                 .start();

@@ -136,7 +136,7 @@ public final class SwitchNode {
     private String run(String[] words) throws InterruptedException {
         int count = Integer.parseInt(words[1]);
         switch (words[0]) {
-            case "ready" -> awaitReady();
+            case "ready" -> awaitReady(cluster);
             case "fill" -> {
                 for (int from = 0; from < count; from += FILL) {
                     bean.fill(from, Math.min(count, from + FILL), words[2].equals("mutable"));
@@ -156,7 +156,7 @@ public final class SwitchNode {
         return "0 0 0";
     }
 
-    private void awaitReady() throws InterruptedException {
+    static void awaitReady(Cluster cluster) throws InterruptedException {
         long deadline = System.nanoTime() + Duration.ofMinutes(5).toNanos();
         while (!cluster.glance().ready()) {
             if (System.nanoTime() - deadline > 0) {
@@ -216,7 +216,7 @@ public final class SwitchNode {
         }
     }
 
-    private static WeldContainer start(Map<String, String> properties, Class<?> bean) {
+    static WeldContainer start(Map<String, String> properties, Class<?> bean) {
         properties.forEach(System::setProperty);
         return new Weld()
                 .disableDiscovery()

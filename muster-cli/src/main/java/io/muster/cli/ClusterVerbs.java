@@ -14,6 +14,7 @@ import io.muster.service.management.ManagementClient;
 import io.muster.service.management.ManagementEvent;
 import io.muster.service.management.ManagementException;
 import io.muster.service.management.NodeInfo;
+import io.muster.service.management.internal.HeapShare;
 import io.muster.service.management.internal.WorkTrend;
 import java.io.File;
 import java.io.IOException;
@@ -67,6 +68,9 @@ class ClusterVerbs extends OfflineVerbs {
         List<History.Span> history = ifOffered(
                 () -> client().unwrap(OperationSender.class).list(History.Span.class, Operation.HISTORY.with()));
         fields.put("history", history);
+        List<HeapShare> heap = ifOffered(
+                () -> List.of(client().unwrap(OperationSender.class).value(HeapShare.class, Operation.HEAP.with())));
+        heap.forEach(share -> fields.put("heap", share));
         output.either(fields, () -> {
             problems.forEach(problem -> output.line("! " + problem.summary() + " [" + problem.remedy() + "]"));
             work.ifPresent(counts -> output.line("work: " + counts.summary()));
@@ -83,6 +87,7 @@ class ClusterVerbs extends OfflineVerbs {
                             + latest.map(sample -> "; clients of this node: " + sample.clients())
                                     .orElse("")));
             output.line("further node failures that the cluster can take: " + node.failuresTolerated());
+            heap.forEach(share -> output.line("heap: " + share.summary()));
             ifOffered(() -> client().releaseOperations().status())
                     .forEach(status -> output.line(ReleaseVerbs.summary(status)));
             HistoryVerb.summarize(history, output);

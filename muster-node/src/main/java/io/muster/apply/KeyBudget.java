@@ -6,7 +6,7 @@ import io.muster.config.RuntimeKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -28,14 +28,10 @@ public final class KeyBudget {
     /** How long a forecast is reused. Its search inflates pages on the event loop. */
     private static final long FORECAST_MILLIS = 10_000;
 
-    /** The part of the limit by which results that are about to shrink may exceed the node's total. */
-    private static final int EXCESS_PART = 8;
-
     private final long maxBytes;
     private final boolean set;
     private final long window;
-    private final LongSupplier allowed;
-    private final Runnable onAdmission;
+    private final BooleanSupplier heapFull;
     private final long unpackedMax;
     private volatile Supplier<List<IdempotencyKeys>> tables = List::of;
     private volatile long stored;
@@ -59,20 +55,17 @@ public final class KeyBudget {
         this.set = unpackedMax == 0;
         this.window = Duration.ofDays(1).toMillis();
         this.unpackedMax = unpackedMax;
-        this.allowed = () -> Long.MAX_VALUE;
-        this.onAdmission = () -> {};
+        this.heapFull = () -> false;
     }
 
-    /** Creates a budget that also ends with the node's total, unless the application has set its size. */
+    /** Creates a budget whose keys count towards the heap of a node. */
     public KeyBudget(MusterConfig config, HeapBudget heap) {
         this.set = config.get(RuntimeKeys.IDEMPOTENCY_MAX_BYTES).isPresent();
         this.window = config.sessions().idempotencyWindow().toMillis();
-        // A start fixes the total by what is stored, so it must not use the sum of a second ago.
-        HeapBudget.Account account = heap.open(() -> heap.isLoaded() ? stored : storedNow(), set);
+        heap.open("keys", () -> stored);
         this.maxBytes = RuntimeKeys.keyBudget(config, heap.heap());
         this.unpackedMax = set ? 0 : heap.heap() / 4 * 3;
-        this.allowed = set ? () -> Long.MAX_VALUE : account::allowedForKeys;
-        this.onAdmission = heap.hasServices() ? () -> {} : heap::loaded;
+        this.heapFull = heap::isFull;
     }
 
     /** Sets the supplier of the idempotency key tables of all groups on this node. */
@@ -101,7 +94,7 @@ public final class KeyBudget {
     }
 
     public long maxBytes() {
-        return Math.min(maxBytes, allowed.getAsLong());
+        return maxBytes;
     }
 
     /** Returns the bytes of heap used by the keys that have not expired at the time {@code now}. */
@@ -121,9 +114,14 @@ public final class KeyBudget {
         return window;
     }
 
-    /** Returns false if the budget had room a second ago. It does not measure anything. */
-    public boolean mayBeExhausted() {
-        return stored >= maxBytes();
+    /** Returns false if no result had to shrink a second ago. It does not measure anything. */
+    public boolean mayShrink() {
+        return stored >= maxBytes || heapFull.getAsBoolean();
+    }
+
+    /** Returns whether old results must shrink, for the limit or for a full heap. Only the event loop calls this. */
+    public boolean shrinks(long now) {
+        return isExhausted(now) || heapFull.getAsBoolean();
     }
 
     /** Returns whether the keys have reached the limit at the time {@code now}. Only the event loop calls this. */
@@ -133,11 +131,10 @@ public final class KeyBudget {
             // The exact size may need compression on this thread, and matters only near the limit.
             long atMost = storedNow();
             stored = atMost;
-            onAdmission.run();
             long bytes = atMost < maxBytes() ? atMost : bytesAt(now);
 
             reached = bytes >= maxBytes();
-            exhausted = exhausts(bytes, bytes);
+            exhausted = exhausts(bytes);
             full = exhausted && fills(now);
             reserve = maxBytes() / 4 / Math.max(1, tables.get().size());
         }
@@ -154,26 +151,23 @@ public final class KeyBudget {
         return isExhausted(now) && full;
     }
 
-    /** Receipts may exceed the default limit, but neither one that is set nor the node's total. */
+    /** Receipts may exceed the default limit, but not one that is set. */
     private boolean fills(long now) {
         IdempotencyKeys.Parts parts = partsAt(now);
-        return exhausts(
-                parts.total() - Math.min(parts.old(), maxBytes() / EXCESS_PART),
-                parts.own() + parts.recent() + (set ? parts.receipts() : 0));
+        return exhausts(parts.own() + parts.recent() + (set ? parts.receipts() : 0));
     }
 
-    private boolean exhausts(long ofTotal, long ofLimit) {
+    private boolean exhausts(long bytes) {
         long keys = tables.get().stream()
                 .map(IdempotencyKeys::usage)
                 .mapToLong(usage -> usage.keys() + usage.receipts())
                 .sum();
-        return ofTotal >= allowed.getAsLong()
-                || (ofLimit >= maxBytes && ofLimit + UNPACKED_OVERHEAD * keys >= unpackedMax);
+        return bytes >= maxBytes && bytes + UNPACKED_OVERHEAD * keys >= unpackedMax;
     }
 
     private boolean lacksRoom(long time, boolean shrinks) {
         long bytes = bytesAt(time);
-        return exhausts(bytes, bytes) && (!shrinks || fills(time));
+        return exhausts(bytes) && (!shrinks || fills(time));
     }
 
     /**

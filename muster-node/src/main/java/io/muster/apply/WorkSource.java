@@ -13,6 +13,11 @@ public interface WorkSource {
     /** Returns whether a command is known to be able to start work. Any thread may call this. */
     boolean startsWork(byte[] command);
 
+    /** Returns whether a command is known to store nothing, as a plain deletion. Any thread may call this. */
+    default boolean storesNothing(byte[] command) {
+        return false;
+    }
+
     /** Returns whether any command is known to be able to start work. */
     default boolean startsAnyWork() {
         return false;

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ public final class CopyBudget {
 
     private final long bytesMax;
     private final long stateBytesMin;
+    private LongPredicate room = bytes -> true;
     private long used;
 
     /** Creates a budget that copies no state below 1 MiB, which is encoded in a few milliseconds. */
@@ -29,6 +31,12 @@ public final class CopyBudget {
     public CopyBudget(long bytesMax, long stateBytesMin) {
         this.bytesMax = bytesMax;
         this.stateBytesMin = stateBytesMin;
+    }
+
+    /** Adds a test of whether the heap has room for copies of a total size. Call it before the first lease. */
+    public CopyBudget within(LongPredicate test) {
+        room = test;
+        return this;
     }
 
     /** Returns a lease that holds nothing yet. */
@@ -71,13 +79,13 @@ public final class CopyBudget {
 
         /** Returns whether so many values could be copied if there were no other copy. */
         public boolean admits(long count) {
-            return count <= Math.min(VALUES_MAX, bytesMax / VALUE_BYTES);
+            return count <= Math.min(VALUES_MAX, bytesMax / VALUE_BYTES) && room.test(count * VALUE_BYTES);
         }
 
         /** Takes heap, and the time to copy {@code count} values. Returns false if either is lacking. */
         public boolean take(long heap, long count) {
             synchronized (CopyBudget.this) {
-                if (heap > bytesMax - used || values + count > VALUES_MAX) {
+                if (heap > bytesMax - used || values + count > VALUES_MAX || !room.test(used + heap)) {
                     return false;
                 }
                 used += heap;

@@ -167,7 +167,6 @@ public final class ServiceCodes {
     public static final String COMPENSATIONS_SKIPPED = "MUSTER-0993";
     public static final String BUDGET_WARNING = "MUSTER-0994";
     public static final String HEAP_TOO_SMALL = "MUSTER-0995";
-    public static final String RETENTION_CUT = "MUSTER-0878";
     public static final String HEAP_NEARLY_FULL = "MUSTER-0879";
 
     // Stored names

@@ -398,7 +398,7 @@ public final class ConfigReader {
         for (ConfigKey<?> key : KeyCatalog.withoutComponent()) {
             if (values.explicit(key) != null) {
                 String value = canonical(key);
-                // A limit that is set replaces its share of the heap, even at its default.
+                // A limit that is set has no reserves, even at its default.
                 // A retention of zero deletes the history only if it is set.
                 if (key.definition().unset().computed()
                         || HeapBudget.LIMIT_KEYS.contains(key.name())

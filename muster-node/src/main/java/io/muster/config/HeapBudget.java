@@ -3,93 +3,111 @@ package io.muster.config;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.scope.AcceptedWork;
-import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The one total for all data that Muster keeps on the heap. Every member stores the same data, so the total follows the
- * member with the smallest heap. Apply never reads it: a limit that changes state reaches it through the log. This
- * class is thread-safe.
+ * Tells how much more the heaps of the members can hold. It counts what Muster stores, and adds the changes to the
+ * measurements that the members have reported. Apply never reads it: a limit that changes state reaches it through the
+ * log. This class is thread-safe.
  */
 public final class HeapBudget {
     /** The size that each shard, the topics and the collections may always have. It fits the largest value. */
     public static final long GROUP_BYTES_MIN = 2 << 20;
 
-    /** The properties that replace the budget for their kind of data, even if they are set to their defaults. */
+    /** The phrase in the limit of each {@code OverloadedException} that the heap causes. */
+    public static final String FULL_PHRASE = "the heap of the members";
+
+    /** The size up to which a write is small. Each write of a bean may also store this much beyond its arguments. */
+    public static final int SMALL_WRITE_BYTES = 1024;
+
+    /** The properties whose limit has no reserves if they are set, even to their defaults. */
     static final Set<String> LIMIT_KEYS = Set.of(
             "muster.shard.max-bytes",
             "muster.idempotency.max-bytes",
             "muster.topics.max-bytes",
             "muster.collections.max-bytes");
 
-    /** The heap that is left to the container, the application and the buffers. */
-    private static final long RESERVE = 160L << 20;
-
-    /** A handshake carries the budget divided by a number of parts. Each prefix of a group's name adds some. */
-    private static final Map<String, Integer> SERVICE_PARTS =
-            Map.of("muster-shard-", 5, "muster-topics", 1, "muster-data", 1);
-
-    private static final int BASE_PARTS = 3;
-
     /** The heap from which buffers have their full size. */
     private static final long FULL_BUFFERS_HEAP = 960L << 20;
 
     private final long heap;
-    private final int parts;
-    private final long ownUnit;
+    private final HeapMeter meter;
     private final List<Account> accounts = new CopyOnWriteArrayList<>();
+    private final Map<String, Long> stateSizes = new ConcurrentHashMap<>();
+    private final LongAdder beanBytes = new LongAdder();
+    private final LongAdder written = new LongAdder();
 
-    private volatile long total;
-    private volatile long overdraft;
-    private volatile long followedUnit;
-    private SortedSet<Long> units = new TreeSet<>();
-    private volatile boolean loaded;
+    private volatile View view = View.NONE;
 
-    /** The heap that one holder of data takes, such as a shard. */
+    /**
+     * What the members have reported.
+     *
+     * @param reports this node's report first. They omit {@link #counted}, and their bounds also {@link #written}
+     * @param fullest the static group with the fullest heap
+     * @param tooSmall whether this node has been unable to hold its data since its start
+     */
+    public record View(List<HeapReport> reports, String fullest, boolean tooSmall) {
+        /** The view of a node whose data is too small to matter, which refuses and evicts nothing. */
+        public static final View NONE = new View(List.of(), "", false);
+
+        /** Returns the reports by which a group decides. A group that was created at run time has all members. */
+        public List<HeapReport> of(String group) {
+            List<HeapReport> counting = reports.stream()
+                    .filter(each -> each.groups().contains(group))
+                    .toList();
+            if (counting.isEmpty()) {
+                counting = reports.stream()
+                        .filter(each -> !each.groups().isEmpty())
+                        .toList();
+            }
+            return counting.isEmpty() ? reports.subList(0, 1) : counting;
+        }
+    }
+
+    /** The counted size of one holder of data, such as a shard. */
     public final class Account {
+        private final String kind;
         private final LongSupplier bytes;
-        private final boolean fixed;
         private volatile long evictable;
 
-        private Account(LongSupplier bytes, boolean fixed) {
+        private Account(String kind, LongSupplier bytes) {
+            this.kind = kind;
             this.bytes = bytes;
-            this.fixed = fixed;
         }
 
-        /** Records how many of the bytes can be evicted. They count as free for the other holders. */
+        /** Records how many of the bytes can be evicted. They count as free for all holders. */
         public void setEvictable(long value) {
             evictable = value;
+        }
+
+        private long evictable() {
+            return Math.min(evictable, bytes.getAsLong());
         }
 
         private long occupied() {
             return Math.max(0, bytes.getAsLong() - evictable);
         }
 
-        /** Returns the heap that this holder may occupy, which is more for {@link AcceptedWork}. */
-        public long allowed() {
-            return allowedWithin(AcceptedWork.isRunning() ? total + overdraft : total);
-        }
-
-        /** Returns the heap for idempotency keys. Accepted work needs keys too, so they are refused last. */
-        public long allowedForKeys() {
-            return Math.max(total / 16, allowedWithin(total + overdraft / 2));
-        }
-
-        private long allowedWithin(long max) {
-            if (ownUnit == 0) {
+        /** Returns the bytes that this holder may occupy in a group, which are more for {@link AcceptedWork}. */
+        public long allowed(String group) {
+            HeapUsage usage = usage(group);
+            if (usage == null) {
                 return Long.MAX_VALUE;
             }
+            long room = usage.room(AcceptedWork.isRunning());
             long own = occupied();
-            long all = Math.max(own, HeapBudget.this.occupied());
-            // The holders divide an excess, so that it does not use up the reserves inside each of them.
-            return all <= max ? max - all + own : (long) ((double) max / all * own);
+            // The holders divide an excess. A limit that followed the size would renew the reserves inside a holder.
+            return own + (room >= 0 ? room : (long) ((double) room * own / Math.max(1, sum(Account::occupied))));
         }
     }
 
@@ -99,155 +117,178 @@ public final class HeapBudget {
         HeapBudget heapBudget();
     }
 
-    /** Creates the budget of a node that has the named groups. */
-    public HeapBudget(MusterConfig config, Collection<String> groups) {
-        this.heap = config.get(RuntimeKeys.HEAP).orElse(Runtime.getRuntime().maxMemory());
-        this.parts = BASE_PARTS
-                + SERVICE_PARTS.entrySet().stream()
-                        .filter(part -> groups.stream().anyMatch(group -> group.startsWith(part.getKey())))
-                        .mapToInt(Map.Entry::getValue)
-                        .sum();
-        this.ownUnit = config.client() || config.membership().witness() ? 0 : budgetOf(heap) / parts;
-        follow(List.of());
+    /** Creates a budget that plans its buffers for a heap of the given size. */
+    public HeapBudget(long heap, HeapMeter meter) {
+        this.heap = heap;
+        this.meter = meter;
     }
 
-    private static long budgetOf(long heap) {
-        return Math.max(heap / 2, (heap - RESERVE) / 10 * 9);
-    }
-
-    private static long heapOf(long budget) {
-        return Math.min(2 * budget, budget / 9 * 10 + RESERVE);
-    }
-
-    /** Returns the most data that a node with a budget can run with. */
-    private static long capacityOf(long budget) {
-        return budget + (heapOf(budget) - budget) / 2;
-    }
-
-    /** Returns whether a group belongs to a service that has an account. */
-    public static boolean covers(String group) {
-        return SERVICE_PARTS.keySet().stream().anyMatch(group::startsWith);
+    /** Creates the budget of a node. */
+    public HeapBudget(MusterConfig config, HeapMeter meter) {
+        this(config.get(RuntimeKeys.HEAP).orElseGet(meter::max), meter);
     }
 
     /** Returns the budget of a node. */
     public static HeapBudget of(MusterNode node) {
         return node.telemetry() instanceof Source source
                 ? source.heapBudget()
-                : new HeapBudget(node.config(), node.groups());
+                : new HeapBudget(node.config(), new JvmHeap());
     }
 
-    /** Returns the heap that this node may plan with. */
+    /** Returns the heap for which this node sizes its buffers and the limit of its idempotency keys. */
     public long heap() {
         return heap;
     }
 
-    /** Returns this node's budget as a handshake carries it, or 0 if it stores no state. */
-    public long ownUnit() {
-        return ownUnit;
+    public HeapMeter meter() {
+        return meter;
     }
 
     /**
      * Adds a holder of data.
      *
-     * @param bytes returns its heap bytes at once, on any thread
-     * @param fixed whether the application has set its limit
+     * @param kind the name under which {@link #holders} lists it
+     * @param bytes returns its size at once, on any thread
      */
-    public Account open(LongSupplier bytes, boolean fixed) {
-        Account account = new Account(bytes, fixed);
+    public Account open(String kind, LongSupplier bytes) {
+        Account account = new Account(kind, bytes);
         accounts.add(account);
         return account;
     }
 
-    /** Adopts the {@link #ownUnit} of the other members that store state. */
-    public synchronized void follow(Collection<Long> others) {
-        units = new TreeSet<>(others);
-        units.add(ownUnit);
-        long unit = smallestThatFits();
-        if (!loaded || unit != followedUnit) {
-            adopt(unit, loaded ? used() : Long.MAX_VALUE);
+    /** Records the size of a group's last snapshot plus that of its later commands, or 0 if the group is gone. */
+    public void onState(String group, long bytes) {
+        Long before = bytes == 0 ? stateSizes.remove(group) : stateSizes.put(group, bytes);
+        if (holdsBeans(group)) {
+            beanBytes.add(bytes - (before == null ? 0 : before));
         }
     }
 
-    /** Declares that the accounts show all stored data. Until then, the total is all that the heap can hold. */
-    public synchronized void loaded() {
-        if (!loaded) {
-            adopt(smallestThatFits(), used());
-            loaded = true;
+    /** Records commands that a group has applied, or a snapshot that it has loaded. */
+    public void onWritten(String group, int count, long bytes) {
+        if (holdsBeans(group)) {
+            written.add(bytes + (long) count * SMALL_WRITE_BYTES);
         }
     }
 
-    public boolean isLoaded() {
-        return loaded;
+    /** Returns whether a group is the application's. The services count their own data. */
+    public static boolean holdsBeans(String group) {
+        return !group.startsWith("muster-");
     }
 
-    /** Returns whether a service has an account. It then calls {@link #loaded}. */
-    public boolean hasServices() {
-        return parts > BASE_PARTS;
+    /** Returns what {@link #onState} has recorded. */
+    public long stateBytes(String group) {
+        return stateSizes.getOrDefault(group, 0L);
     }
 
-    private long smallestThatFits() {
-        for (long unit : units.headSet(units.last())) {
-            if ((loaded && unit >= followedUnit) || fits(unit * parts)) {
-                return unit;
-            }
-        }
-        return units.last();
-    }
-
-    private boolean fits(long budget) {
-        long stored = 0;
-        long guaranteed = 0;
-        for (Account account : accounts) {
-            long bytes = account.fixed ? 0 : account.bytes.getAsLong();
-            stored += bytes;
-            guaranteed += Math.min(bytes, GROUP_BYTES_MIN);
-        }
-        return stored <= Math.max(capacityOf(budget), budget + guaranteed);
-    }
-
-    private void adopt(long unit, long stored) {
-        long budget = unit * parts;
-        long real = budgetOf(Runtime.getRuntime().maxMemory());
-        total = Math.clamp(stored, budget, capacityOf(Math.max(budget, real)));
-        overdraft = Math.max(total / 32, (heapOf(budget) - total) / 4);
-        followedUnit = unit;
-    }
-
-    /** Returns whether the stored data does not fit this node, so that the total follows a larger member. */
-    public boolean isTooSmall() {
-        return ownUnit > 0 && ownUnit < followedUnit;
-    }
-
-    /** Returns the heap bytes that all holders together may take. */
-    public long total() {
-        return total;
-    }
-
-    /** Returns the heap bytes that count against the total. */
-    public long used() {
+    /** Returns the size of the services' data and of the idempotency keys. */
+    public long counted() {
         return sum(account -> account.bytes.getAsLong());
     }
 
-    /** Returns the part of {@link #used} that cannot be evicted. */
-    public long occupied() {
-        return sum(Account::occupied);
+    /** Returns the most that all writes of beans since the start can have stored. */
+    public long written() {
+        return written.sum();
+    }
+
+    /** Returns the size of all replicated data. */
+    public long data() {
+        return counted() + beanBytes.sum();
+    }
+
+    /** Divides {@link #data} by the kind of its holder. */
+    public Map<String, Long> holders() {
+        Map<String, Long> byKind = new LinkedHashMap<>(Map.of("beans", beanBytes.sum()));
+        accounts.forEach(account -> byKind.merge(account.kind, account.bytes.getAsLong(), Long::sum));
+        return byKind;
     }
 
     private long sum(ToLongFunction<Account> size) {
-        long derived = 0;
-        long fixed = 0;
+        long sum = 0;
         for (Account account : accounts) {
-            if (account.fixed) {
-                fixed += account.bytes.getAsLong();
-            } else {
-                derived += size.applyAsLong(account);
-            }
+            sum += size.applyAsLong(account);
         }
-        // A limit that the application has set must not shut out the other kinds.
-        return derived + Math.min(fixed, followedUnit * parts / 2);
+        return sum;
     }
 
-    /** Returns the heap for the copies of states that snapshots and digests are using. */
+    /** Replaces what the members have reported. */
+    public void publish(View next) {
+        view = next;
+    }
+
+    /** Returns the figures of a group, or null while the replicated data is too small to matter. */
+    public @Nullable HeapUsage usage(String group) {
+        View known = view;
+        return known.reports.isEmpty() ? null : usage(known.of(group));
+    }
+
+    /** Returns the figures of the group with the fullest heap, or null while the data is too small to matter. */
+    public @Nullable HeapUsage usage() {
+        return usage(view.fullest);
+    }
+
+    /** Combines reports of a {@link View}. */
+    public HeapUsage usage(List<HeapReport> reports) {
+        long smallest = Long.MAX_VALUE;
+        long measured = Long.MAX_VALUE;
+        long bound = Long.MAX_VALUE;
+        for (HeapReport report : reports) {
+            smallest = Math.min(smallest, report.heap());
+            measured = Math.min(measured, report.measured());
+            bound = Math.min(bound, report.bound());
+        }
+        long counted = counted();
+        return new HeapUsage(smallest, measured + counted, bound + counted + written(), sum(Account::evictable));
+    }
+
+    /** Returns {@link #usage()}, or else what the last collection has left on this node. */
+    public HeapUsage shown() {
+        HeapUsage usage = usage();
+        return usage != null ? usage : new HeapUsage(meter.max(), meter.retained(), meter.used(), 0);
+    }
+
+    /** Returns whether some group refuses growth. */
+    public boolean isFull() {
+        HeapUsage usage = usage();
+        return usage != null && usage.isFull();
+    }
+
+    /** Returns whether accepted work writes from the reserve. */
+    public boolean isCritical() {
+        HeapUsage usage = usage();
+        return usage != null && usage.isFull() && usage.bound() >= usage.at(HeapUsage.CRITICAL);
+    }
+
+    /** Returns this node's own figures if it must stay unready, because only larger members can hold the data. */
+    public Optional<HeapUsage> tooSmall() {
+        View known = view;
+        return known.tooSmall ? Optional.of(usage(known.reports.subList(0, 1))) : Optional.empty();
+    }
+
+    /** Returns whether so many more bytes certainly fit. False means that garbage may be in their way. */
+    public boolean fits(long bytes) {
+        HeapUsage usage = usage();
+        long smallest = Math.min(meter.max(), usage == null ? Long.MAX_VALUE : usage.heap());
+        return bytes <= smallest / 100 * HeapUsage.CRITICAL - meter.used();
+    }
+
+    /** Like {@link #fits}, but forces a collection before it returns false. It blocks for that time. */
+    public boolean fitsAfterMeasuring(long bytes) {
+        if (fits(bytes)) {
+            return true;
+        }
+        meter.collect();
+        return fits(bytes);
+    }
+
+    /** Returns whether snapshots and digests may hold copies of so many bytes. Otherwise they encode in place. */
+    public boolean admitsCopies(long bytes) {
+        View known = view;
+        HeapUsage own = known.reports.isEmpty() ? null : usage(known.reports.subList(0, 1));
+        return own == null || own.measured() + bytes < own.at(HeapUsage.CRITICAL);
+    }
+
+    /** Returns the most heap for the copies of states that snapshots and digests are using. */
     public long copies() {
         return heap / 10;
     }

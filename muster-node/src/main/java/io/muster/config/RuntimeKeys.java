@@ -29,8 +29,7 @@ public final class RuntimeKeys {
 
     public static final ConfigKey<Optional<Long>> HEAP = KEYS.size("muster.limits.heap", "16MiB", "1TiB")
             .optional("the JVM's maximum heap")
-            .describe("Heap from which the [budget](capacity.md#the-heap-budget) for shards, idempotency keys, topics"
-                    + " and collections derives.");
+            .describe("Heap for which a node sizes its buffers and the limit of its idempotency keys.");
 
     public static final ConfigKey<Integer> QUEUE = KEYS.integer("muster.limits.queue", 1, 1_048_576)
             .component(config -> config.limits().queue())
@@ -103,7 +102,7 @@ public final class RuntimeKeys {
 
     public static final ConfigKey<Optional<Long>> IDEMPOTENCY_MAX_BYTES = KEYS.size(
                     "muster.idempotency.max-bytes", "1KiB", "1TiB")
-            .optional("a quarter of the heap, within the heap budget")
+            .optional("a quarter of the heap")
             .describe("Heap for the idempotency keys of all groups of a node. Beyond it, old results shrink to"
                     + " [receipts](capacity.md#idempotency-keys), and new keys are refused if that frees too little.");
 

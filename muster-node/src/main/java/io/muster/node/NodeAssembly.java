@@ -119,7 +119,7 @@ public final class NodeAssembly {
             Storage storageProvider,
             PeerExtensions peers) {
         this.config = config;
-        this.metrics = new NodeMetrics(config, new HeapBudget(config, handlers.keySet()));
+        this.metrics = new NodeMetrics(config, new HeapBudget(config, environment.heap(config)));
         this.handlers = new LinkedHashMap<>(handlers);
         this.catalog = kinds.isEmpty() ? null : new GroupCatalog();
         if (catalog != null) {
@@ -371,7 +371,6 @@ public final class NodeAssembly {
             PeerAdmission peerAdmission =
                     new PeerAdmission(config, commands(), serviceCommands(), metadata, environment);
             peerAdmission.peerRegistry().serveRecords(requests);
-            peerAdmission.peerRegistry().share(metrics.telemetry().heapBudget());
             CopyPause pause = metrics.telemetry().copyPause();
             pause.identify(RestoredCluster.resumeCode(storage.cluster()), config.get(StorageKeys.RESTORE_RESUME));
             peerAdmission.peerRegistry().share(pause);

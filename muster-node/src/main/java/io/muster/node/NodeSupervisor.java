@@ -18,6 +18,7 @@ import io.muster.node.groups.GenerationChanges;
 import io.muster.node.groups.GroupReconciler;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.ShardDirectory;
+import io.muster.node.heap.HeapMonitor;
 import io.muster.node.loop.NodeLoop;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.membership.LeaderBalancer;
@@ -105,6 +106,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     private @Nullable GroupReconciler reconciler;
     private @Nullable ShardDirectory directory;
     private @Nullable ClientDirectory clientDirectory;
+    private @Nullable HeapMonitor heap;
     private final ConnectedClients clients;
     private final @Nullable LeaderBalancer balancer;
 
@@ -163,6 +165,11 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         failureDetector.tolerate(
                 TickClock.spreadNanos(all.table().staticGroups().size()) / 2);
         updateMembers(all, 0);
+    }
+
+    /** Sets the monitor of a member that stores state, before the threads start. */
+    void watch(HeapMonitor monitor) {
+        heap = monitor;
     }
 
     /**
@@ -225,6 +232,9 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         }
         if (parts != null) {
             parts.context().metrics().keyBudget().tick(now);
+        }
+        if (heap != null) {
+            heap.tick(now);
         }
         ticks += parts == null || unchecked.hasNext() ? 0 : elapsed;
         if (parts != null && (unchecked.hasNext() || ticks % CHECK_TICKS < elapsed)) {

@@ -31,6 +31,8 @@ import io.muster.node.groups.NodeHost;
 import io.muster.node.groups.ShardDirectory;
 import io.muster.node.groups.StateFactory;
 import io.muster.node.groups.UnusedGroups;
+import io.muster.node.heap.HeapMonitor;
+import io.muster.node.heap.NodeTopology;
 import io.muster.node.history.NodeHistory;
 import io.muster.node.history.Retention;
 import io.muster.node.loop.LoopInbox;
@@ -178,6 +180,7 @@ final class NodeWiring {
                 new NodeHistory(table.staticGroups(), access, duties.history, builds, outlines, application.container);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, parts::endpoints);
+        context.metrics().telemetry().upgradedWhen(() -> peerAdmission.olderMember() == null);
         UnusedGroups unused = new UnusedGroups(access, storage.log(), ids.values());
         peerAdmission.report(() -> GenerationChanges.established(table), unused::terms, unused::onReported);
         ShardDirectory directory = ShardDirectory.open(access, table, view, storage);
@@ -190,6 +193,15 @@ final class NodeWiring {
                 directory,
                 clients(access, parts, router));
         NodeLimits.watch(parts);
+        if (!config.client() && !config.membership().witness()) {
+            supervisor.watch(new HeapMonitor(
+                    config.node().id(),
+                    context.metrics().heapBudget(),
+                    environment,
+                    shared.requests,
+                    new NodeTopology(parts),
+                    context.metrics().telemetry()));
+        }
         MetricsCollector metrics = new MetricsCollector(parts, transport, shared.network, admission, storage.log());
         RemoteSnapshots snapshots = exchangeSnapshots(parts, metadata.current().incarnation());
         MembershipRequests members = new MembershipRequests(parts, new ShardMover(parts, directory));

@@ -30,7 +30,6 @@ import java.util.Set;
  * @param requests tells the previous release that it accepts {@link DirectCall.Request}
  * @param clockMillis its time of day, or 0 if it does not accept {@link DirectCall.Clock}
  * @param level tells the previous release its {@link FormatNumber}; 0 if not reported
- * @param heapUnit its {@code HeapBudget.ownUnit}; 0 if it stores no state or does not report it
  * @param traits what it knows of its cluster's origin
  * @param groupTerms terms by group id. In the response to a probe, those of its groups that have begun again or were
  *     recovered; otherwise those of the stored groups that its build lacks
@@ -53,7 +52,6 @@ public record HandshakeInfo(
         boolean requests,
         long clockMillis,
         int level,
-        long heapUnit,
         ClusterTraits traits,
         Map<Integer, Long> groupTerms) {
     /**
@@ -194,7 +192,7 @@ public record HandshakeInfo(
         }
     }
 
-    /** Creates a handshake that reports no heap. */
+    /** Creates a handshake that reports no traits and no terms. */
     public HandshakeInfo(
             long directoryId,
             long starts,
@@ -231,7 +229,6 @@ public record HandshakeInfo(
                 requests,
                 clockMillis,
                 level,
-                0,
                 ClusterTraits.NONE,
                 Map.of());
     }

@@ -95,7 +95,6 @@ public final class HelloCodec {
                 + (info.requests() ? 1 : 0)
                 + (info.clockMillis() > 0 ? 1 : 0)
                 + (info.level() != 0 ? 1 : 0)
-                + (info.heapUnit() != 0 ? 1 : 0)
                 + (info.traits().bits() != 0 ? 1 : 0)
                 + (info.peerDirectoryId() != 0 ? 1 : 0)
                 + (info.groupTerms().isEmpty() ? 0 : 1)
@@ -148,9 +147,6 @@ public final class HelloCodec {
         }
         if (info.level() != 0) {
             put(packer, "level", info.level());
-        }
-        if (info.heapUnit() != 0) {
-            put(packer, "heap", info.heapUnit());
         }
         if (info.traits().bits() != 0) {
             put(packer, "traits", info.traits().bits());
@@ -235,7 +231,6 @@ public final class HelloCodec {
                         "yours",
                         "requests",
                         "clock",
-                        "heap",
                         "traits",
                         "format",
                         "level" -> fields.put(key, in.integer());
@@ -327,7 +322,6 @@ public final class HelloCodec {
                 (long) fields.getOrDefault("requests", 0L) != 0,
                 (long) fields.getOrDefault("clock", 0L),
                 count(fields, "level"),
-                Math.max(0, (long) fields.getOrDefault("heap", 0L)),
                 ClusterTraits.of((long) fields.getOrDefault("traits", 0L)),
                 (Map<Integer, Long>) fields.getOrDefault("terms", Map.of()));
     }

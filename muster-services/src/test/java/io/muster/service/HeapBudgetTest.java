@@ -15,7 +15,7 @@ import io.muster.WriteOptions;
 import io.muster.apply.TypedStateMachine;
 import io.muster.config.ClientIds;
 import io.muster.config.HeapBudget;
-import io.muster.scope.AcceptedWork;
+import io.muster.scope.OwnKeys;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.internal.problems.Problem;
@@ -42,9 +42,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The default limits in small heaps. A heap of 16 MiB has a budget of 8 MiB. */
+/** The default limits in small heaps. In 16 MiB, eviction begins at 6.4 MiB of data, and refusals at 8 MiB. */
 @Tag("slow")
 class HeapBudgetTest {
     private static final String HEAP = "muster.limits.heap";
@@ -218,8 +218,12 @@ class HeapBudgetTest {
         return n1().topics().durable(name, String.class);
     }
 
-    private static void fill(int max, IntConsumer add) {
-        assertThrows(OverloadedException.class, () -> IntStream.range(0, max).forEach(add));
+    /** Adds data until it is refused. The pauses slow the growth to a third of the heap in a second. */
+    private void fill(int max, IntConsumer add) {
+        assertThrows(OverloadedException.class, () -> IntStream.range(0, max).forEach(i -> {
+            add.accept(i);
+            sim.runFor(Duration.ofMillis(20));
+        }));
     }
 
     /** Requires a call to be refused until shortly before the time that its refusal names, and to pass at that time. */
@@ -239,7 +243,7 @@ class HeapBudgetTest {
     private void assertHistoryFitsTheSmallestHeap() throws Exception {
         runJobs(100, LARGE);
         sim.runFor(Duration.ofSeconds(2));
-        assertTrue(shardBytes("n1") > 7 << 20 && shardBytes("n1") < 8 << 20, shardBytes("n1") + " bytes");
+        assertTrue(shardBytes("n1") > 6_300_000 && shardBytes("n1") < 6_720_000, shardBytes("n1") + " bytes");
         sim.ids().forEach(id -> assertEquals(shardBytes("n1"), shardBytes(id)));
     }
 
@@ -248,7 +252,7 @@ class HeapBudgetTest {
         start();
         assertHistoryFitsTheSmallestHeap();
         assertEquals(metric("n3", "muster_shard_max_bytes"), metric("n1", "muster_shard_max_bytes"));
-        assertEquals(8, metric("n1", "muster_shard_level{group=\"muster-shard-0\"}"));
+        assertEquals(9, metric("n1", "muster_shard_level{group=\"muster-shard-0\"}"));
     }
 
     @Test
@@ -270,10 +274,17 @@ class HeapBudgetTest {
     }
 
     @Test
-    void aLimitThatIsSetHoldsEvenAtItsDefault() {
-        keys.put("muster.shard.max-bytes", "32MiB");
+    void aLimitThatIsSetStillEndsAtTheHeap() {
+        keys.put("muster.collections.max-bytes", "1GiB");
         start();
-        assertEquals(32 << 20, metric("n3", "muster_shard_max_bytes"));
+        fill(90, i -> put(i, 1));
+    }
+
+    @Test
+    void aBurstWaitsForTheMeasurement() {
+        start();
+        assertThrows(OverloadedException.class, () -> put(0, 200));
+        assertTrue(metric("n3", "muster_heap_used_bytes") < 15 << 20);
     }
 
     @Test
@@ -362,24 +373,46 @@ class HeapBudgetTest {
         assertEquals(30, reports());
         assertEquals(0, topic("payments").status().firstOffset());
         assertEquals(0, topic("small").status().firstOffset());
-        assertTrue(HeapBudget.of(sim.node("n1")).used() <= 8 << 20);
-        assertEquals(List.of(), problems("MUSTER-0878"));
+        assertTrue(HeapBudget.of(sim.node("n1")).counted() < 6_720_000);
         sim.converge();
     }
 
     @Test
-    void aRetentionThatIsCutIsListedForADay() {
+    void aFullHeapCutsNoRetentionThatIsSet() {
         start();
         report(40);
         keepForAYear("payments");
         stream("payments", 30);
-        fill(80, i -> put(i, 1));
+        fill(25, i -> put(i, 1));
+        fill(3, i -> stream("payments", 1));
+        assertEquals(List.of("heap"), problems("MUSTER-0879"));
+        assertEquals(40, reports());
+        assertEquals(0, topic("payments").status().firstOffset());
+    }
 
-        assertEquals(Set.of("payments", "report"), Set.copyOf(problems("MUSTER-0878")));
-        assertEquals(20, reports());
-        assertEquals(28, topic("payments").status().firstOffset());
-        pass(Duration.ofDays(1));
-        assertEquals(List.of(), problems("MUSTER-0878"));
+    @Test
+    void aFullShardCutsNoRetentionThatIsSet() {
+        keys.put("muster.shard.max-bytes", "1MiB");
+        start();
+        AtomicInteger started = new AtomicInteger();
+        fill(15, i -> {
+            n1().workflows().start(Report.class, "r" + i, i);
+            started.incrementAndGet();
+            sim.runFor(Duration.ofSeconds(1));
+            pass(Duration.ofMinutes(2));
+        });
+        assertEquals(started.get(), reports());
+    }
+
+    @Test
+    void theLimitOfAllTopicsCutsNoRetentionThatIsSet() {
+        keys.put("muster.topics.max-bytes", "2MiB");
+        start();
+        keepForAYear("payments");
+        stream("payments", 15);
+        stream("clicks", 30);
+        fill(20, i -> stream("payments", 1));
+        assertEquals(0, topic("payments").status().firstOffset());
     }
 
     @Test
@@ -415,9 +448,9 @@ class HeapBudgetTest {
     void aSmallerHeapAndARestoreKeepWhatIsStoredAndFits(@TempDir Path directory) throws Exception {
         heaps.clear();
         start();
-        report(100);
+        report(70);
         sim.ids().forEach(id -> restart(id, "16MiB"));
-        assertEquals(100, reports());
+        assertEquals(70, reports());
         assertEquals(Optional.empty(), Probes.unready(n1()));
 
         Path backup = directory.resolve("backup");
@@ -427,9 +460,9 @@ class HeapBudgetTest {
         sim.restore(backup);
         sim.ids().stream().filter(id -> !sim.isRunning(id)).forEach(sim::restart);
         sim.runFor(Duration.ofSeconds(20));
-        assertEquals(100, reports());
-        // The total stays at the size of the reports, which may be evicted for the values.
-        fill(105, i -> put(i, 1));
+        assertEquals(70, reports());
+        fill(25, i -> put(i, 1));
+        assertEquals(70, reports());
     }
 
     @Test
@@ -452,7 +485,7 @@ class HeapBudgetTest {
         start();
         put(0, 30);
         fill(60, i -> topic("orders").publish(LARGE));
-        fill(1, i -> put(30, 1));
+        fill(3, i -> put(-i - 1, 1));
         topic("orders").consume("reader", message -> put(30 + (int) message.offset(), 1));
         sim.runFor(Duration.ofSeconds(60));
         assertEquals(0, topic("orders").status().consumers().getFirst().lag());
@@ -478,7 +511,7 @@ class HeapBudgetTest {
     }
 
     @Test
-    void budgetTrimsOnlyWhatConsumersHaveHandled() {
+    void aFullHeapTrimsNoTopic() {
         start();
         AtomicBoolean down = new AtomicBoolean(true);
         trimmed("t").consume("reader", message -> {
@@ -489,28 +522,17 @@ class HeapBudgetTest {
         sim.runFor(Duration.ofSeconds(2));
         fill(90, i -> topic("t").publish(LARGE));
         TopicModule topics = n1().unwrap(TopicModule.class);
-        fill(1, i -> topics.publish(topics.prepare(topic("t"), LARGE), "k"));
+        fill(3, i -> topics.publish(topics.prepare(topic("t"), LARGE), "k" + i));
         fill(5, i -> topic("other").publish(LARGE));
         sim.runFor(Duration.ofSeconds(2));
         assertEquals(0, topic("t").status().firstOffset());
 
         down.set(false);
         sim.runFor(Duration.ofSeconds(20));
-        assertTrue(topic("t").status().firstOffset() > 0);
+        assertEquals(0, topic("t").status().firstOffset());
+        topic("t").retain(new Retention(HOUR, 1 << 20, Retention.Policy.TRIM));
         topic("t").publish(LARGE);
-    }
-
-    @Test
-    void budgetTakesRoomFromUnreadHistoryDownToItsReserve() {
-        start();
-        DurableTopic<String> history = trimmed("history");
-        IntStream.range(0, 90).forEach(i -> history.publish(LARGE));
-        fill(90, i -> topic("orders").publish(LARGE));
-        assertTrue(topic("orders").status().nextOffset() >= 80);
-        fill(50, i -> topic("orders").publish("x".repeat(5_000)));
-        IntStream.range(0, 30).forEach(i -> history.publish("x".repeat(10_000)));
-        sim.runFor(Duration.ofSeconds(2));
-        assertEquals(256 << 10, (double) history.status().bytes(), 11_000);
+        assertTrue(topic("t").status().firstOffset() > 0);
     }
 
     @Test
@@ -535,13 +557,15 @@ class HeapBudgetTest {
     @Test
     void budgetIgnoresARemovedNodeAtAHandshake() {
         start();
+        put(0, 50);
+        assertEquals(16 << 20, metric("n1", "muster_heap_max_bytes"));
         n1().node().administration().remove("n3", LIMIT);
         sim.runFor(Duration.ofSeconds(3));
         sim.crash("n2");
         sim.restart("n2");
         for (int i = 0; i < 1000; i++) {
             sim.runFor(Duration.ofMillis(1));
-            assertTrue(HeapBudget.of(sim.node("n1")).total() > 8 << 20);
+            assertTrue(metric("n1", "muster_heap_max_bytes") > 16 << 20);
         }
     }
 
@@ -620,16 +644,12 @@ class HeapBudgetTest {
 
     @Test
     void theKeysOfOneGroupLeaveRoomForOthersAndTellWhenTheyExpire() {
+        keys.put("muster.idempotency.max-bytes", "1MiB");
         start();
-        put(0, 70);
         fill(30, i -> {
-            // A key of accepted work never shrinks.
-            AcceptedWork work = AcceptedWork.begin(null);
-            try {
-                write("n1", "k" + i);
-            } finally {
-                work.end();
-            }
+            // One of Muster's own keys never shrinks.
+            WriteOptions options = WriteOptions.of(LIMIT).withIdempotencyKey("k" + i);
+            OwnKeys.use(() -> sim.node("n1").group("default").writeAll(List.of(LARGE), options));
             pass(Duration.ofMinutes(1));
         });
         assertEquals(96, call("k", 0, 96).length());
@@ -639,8 +659,8 @@ class HeapBudgetTest {
 
     @Test
     void recentResultsTellWhenTheyShrink() {
+        keys.put("muster.idempotency.max-bytes", "1MiB");
         start();
-        put(0, 70);
         fill(30, i -> {
             write("n1", "k" + i);
             pass(Duration.ofSeconds(18));

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -278,6 +279,17 @@ public final class SimNodes implements AutoCloseable {
      */
     public void clockOffset(String id, Duration offset) {
         machine(id).clock().wall(offset.toMillis());
+    }
+
+    /**
+     * Sets what beans and the application hold on a node's heap, also across restarts. A simulated heap has the size
+     * {@code muster.limits.heap}. It also holds the services' data, and the runtime takes 30 % of it.
+     *
+     * @param id such as {@code n1}
+     * @param bytes returns the present size
+     */
+    public void holdHeap(String id, LongSupplier bytes) {
+        machine(id).holdHeap(bytes);
     }
 
     /**

@@ -88,7 +88,7 @@ public final class MusterLifecycle {
     private volatile @Nullable ClassLoader application;
     private @Nullable String resetRefusal = "it has not started. Call it from a @BeforeEach method";
     private volatile CallMeters meters = CallMeters.NONE;
-    private volatile LocalState local = new LocalState(Map.of(), Map.of(), Set.of(), Map.of(), Set.of());
+    private volatile LocalState local = new LocalState(Map.of(), Map.of(), Set.of(), Map.of(), Set.of(), Set.of());
     private volatile ClusterStatus.Phase phase = ClusterStatus.Phase.STARTING;
 
     public MusterLifecycle(
@@ -302,7 +302,7 @@ public final class MusterLifecycle {
         machine.observeWith(observer);
         machine.copyWith(use -> copies.run(
                 beans, container, local, () -> new ReplicaInstances(beans, container, targets, byClass), code, use));
-        machine.startsWorkIn(local.startingWork());
+        machine.classify(local.startingWork(), local.storingNothing());
         return machine;
     }
 

@@ -13,6 +13,7 @@ import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.SessionExpiredException;
 import io.muster.StorageException;
+import io.muster.config.HeapBudget;
 import io.muster.raft.Payload;
 import io.muster.wire.Call;
 import java.nio.charset.StandardCharsets;
@@ -117,7 +118,8 @@ public enum RefusalCode {
             case UnknownCommandException unknown -> UNKNOWN_COMMAND;
             case OverloadedException full when full.limit().startsWith(FORWARDED_PHRASE) -> FORWARDED_FULL;
             case OverloadedException full ->
-                Stream.of(KEYS_FULL_PHRASE, BACKLOG_PHRASE, DEADLINE_PHRASE).anyMatch(full.limit()::startsWith)
+                Stream.of(KEYS_FULL_PHRASE, BACKLOG_PHRASE, DEADLINE_PHRASE, HeapBudget.FULL_PHRASE)
+                                .anyMatch(full.limit()::startsWith)
                         ? KEYS_FULL
                         : OVERLOADED;
             case CommandRejectedException rejected ->

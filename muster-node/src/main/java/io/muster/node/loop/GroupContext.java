@@ -11,6 +11,7 @@ import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.node.write.CommandCompatibility;
+import io.muster.node.write.HeapAdmission;
 import io.muster.node.write.KeyAdmission;
 import io.muster.node.write.MemberSchemas;
 import io.muster.node.write.SecretRenewal;
@@ -52,6 +53,7 @@ public record GroupContext(
                                         () -> state.term() >= term.getAsLong())
                                 .upgradedWhen(() -> node.peerAdmission().olderMember() == null))
                 .caughtUpWhen(() -> state.term() >= term.getAsLong())
+                .within(new HeapAdmission(name, state.handler(), node.metrics().heapBudget(), environment::nanoTime))
                 .keepingEventsWhen(() -> state.state().keepsEvents())
                 .deferringWith(state::refusalInDispute)
                 .rollingOutWhen(() -> {

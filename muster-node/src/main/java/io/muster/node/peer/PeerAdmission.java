@@ -139,7 +139,6 @@ public final class PeerAdmission implements HandshakePolicy {
                 !isProbeReply,
                 isProbeReply ? 0 : clockGuard.reported(),
                 FormatNumber.PREVIOUS,
-                isProbeReply ? 0 : peerRegistry.heap().ownUnit(),
                 own.traits(),
                 (isProbeReply ? established : unused).get());
     }

@@ -2,14 +2,12 @@ package io.muster.node.peer;
 
 import io.muster.MusterConfig;
 import io.muster.Requests;
-import io.muster.config.HeapBudget;
 import io.muster.status.CopyPause;
 import io.muster.wire.ClusterTraits;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,9 +57,7 @@ public final class PeerRegistry {
     private volatile boolean mixed;
     private boolean anyAhead;
     private long version;
-    private HeapBudget heap;
     private CopyPause pause = new CopyPause();
-    private LoggedMembership members = LoggedMembership.NONE;
 
     /**
      * Creates an empty registry of what peers report in their handshakes.
@@ -75,7 +71,6 @@ public final class PeerRegistry {
         this.commands = commands;
         this.serviceCommands = Set.copyOf(serviceCommands);
         this.metadata = metadata;
-        this.heap = new HeapBudget(config, Set.of());
         this.self = NodeKey.of(config.node().id());
         this.labels = new MemberLabels(self, config.node().labels());
     }
@@ -107,7 +102,6 @@ public final class PeerRegistry {
         put(key, new Peer(handshake, format, unknown, old.metadataVersion, old.readmitted));
         labels.reported(key, handshake.labels());
         adopt(metadata.current().traits().merge(handshake.traits()));
-        followHeaps();
         // Updates the stored hash of the services, because this node may have been upgraded since it recorded the peer.
         NodeMetadata.PeerIdentity known = metadata.current().peers().get(key);
         int services = servicesOf(handshake);
@@ -210,9 +204,7 @@ public final class PeerRegistry {
             });
         }
         joinRequests.tick(now, logs);
-        members = logs;
         adopt(metadata.current().traits());
-        followHeaps();
     }
 
     /**
@@ -384,12 +376,6 @@ public final class PeerRegistry {
         return peer(key).format;
     }
 
-    /** Sets the budget that this node reports, and that follows the peers. Call it before the first handshake. */
-    public void share(HeapBudget budget) {
-        heap = budget;
-        followHeaps();
-    }
-
     /** Keeps the services informed of whether this cluster is a paused copy. */
     public void share(CopyPause services) {
         pause = services;
@@ -402,21 +388,5 @@ public final class PeerRegistry {
             metadata.change(metadata.current().withTraits(next));
         }
         pause.follow(next.isPaused(), metadata.isDurable());
-    }
-
-    HeapBudget heap() {
-        return heap;
-    }
-
-    /** Tells the budget the heaps of the members. All peers count while the members are unknown. */
-    private void followHeaps() {
-        List<Long> units = new ArrayList<>();
-        peers.forEach((key, peer) -> {
-            long unit = peer.handshake == null ? 0 : peer.handshake.heapUnit();
-            if (unit > 0 && unit != heap.ownUnit() && (members.member(key) != null || !members.knowsAnyGroup())) {
-                units.add(unit);
-            }
-        });
-        heap.follow(units);
     }
 }

@@ -224,7 +224,10 @@ public final class SnapshotScheduler {
         Due due = of(task.group, task.state, now);
         due.entries += task.entries.size();
         due.idle.onApplied(now);
-        due.bytes += Entry.bytes(task.entries);
+        long bytes = Entry.bytes(task.entries);
+        due.bytes += bytes;
+        metrics.heapBudget().onWritten(task.state.group(), task.entries.size(), bytes);
+        metrics.heapBudget().onState(task.state.group(), due.progress.size + due.bytes);
         if (!due.reserved && !due.isBusy(now) && large(due) && freeSlots() > 0) {
             takeTimed(task.group, due, now, false);
         }
@@ -267,6 +270,8 @@ public final class SnapshotScheduler {
             due.progress.size =
                     stored == null ? due.progress.size : stored.content().bytes();
         }
+        metrics.heapBudget().onWritten(state.group(), 0, due.progress.size);
+        metrics.heapBudget().onState(state.group(), due.progress.size);
     }
 
     /**
@@ -274,7 +279,10 @@ public final class SnapshotScheduler {
      * tasks. {@code then} runs after the deletion.
      */
     void forget(int group, Runnable then) {
-        groups.remove(group);
+        Due due = groups.remove(group);
+        if (due != null) {
+            metrics.heapBudget().onState(due.state.group(), 0);
+        }
         gone.addLast(new Gone(group, then));
     }
 

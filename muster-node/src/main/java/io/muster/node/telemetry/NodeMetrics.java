@@ -6,6 +6,7 @@ import io.muster.Outcome;
 import io.muster.apply.KeyBudget;
 import io.muster.codec.CopyBudget;
 import io.muster.config.HeapBudget;
+import io.muster.config.JvmHeap;
 import io.muster.config.RuntimeKeys;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -46,24 +47,28 @@ public final class NodeMetrics {
 
     /** Creates metrics with the tracing of writes disabled. */
     public NodeMetrics() {
-        this(new NodeTelemetry("", 0), new KeyBudget(Long.MAX_VALUE, 0), Long.MAX_VALUE);
+        this(new NodeTelemetry("", 0), new KeyBudget(Long.MAX_VALUE, 0), new HeapBudget(Long.MAX_VALUE, new JvmHeap()));
     }
 
     public NodeMetrics(MusterConfig config, HeapBudget heap) {
         this(
                 new NodeTelemetry(config.node().id(), config.get(RuntimeKeys.TRACING_SAMPLE_EVERY)),
                 new KeyBudget(config, heap),
-                heap.copies());
-        telemetry.share(heap);
+                heap);
     }
 
-    private NodeMetrics(NodeTelemetry telemetry, KeyBudget keyBudget, long copyBytes) {
-        this.copyBudget = new CopyBudget(copyBytes);
+    private NodeMetrics(NodeTelemetry telemetry, KeyBudget keyBudget, HeapBudget heap) {
+        this.copyBudget = new CopyBudget(heap.copies()).within(heap::admitsCopies);
         this.keyBudget = keyBudget;
         this.telemetry = telemetry;
+        telemetry.share(heap);
         for (Consistency level : Consistency.values()) {
             reads.put(level, new LongAdder());
         }
+    }
+
+    public HeapBudget heapBudget() {
+        return telemetry.heapBudget();
     }
 
     /** Returns the node's heap budget for idempotency keys. */

@@ -6,6 +6,7 @@ import io.muster.apply.Envelope;
 import io.muster.apply.IdempotencyKeys;
 import io.muster.apply.KeySizes;
 import io.muster.apply.MalformedEnvelopeException;
+import io.muster.apply.NewerCommands;
 import io.muster.apply.WriteLookup;
 import io.muster.config.CountLimits;
 import io.muster.config.HeapBudget;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
@@ -47,11 +49,13 @@ public final class NodeTelemetry
                 LatencySource,
                 HeapBudget.Source,
                 CopyPause.Source,
-                AbandonedGroups.Source {
+                AbandonedGroups.Source,
+                NewerCommands.Source {
     private volatile Function<String, Optional<IdempotencyKeys>> keys = group -> Optional.empty();
     private final CountLimits limits = new CountLimits();
     private final CopyPause pause = new CopyPause();
     private volatile @Nullable HeapBudget heap;
+    private volatile BooleanSupplier upgraded = () -> false;
     private volatile AbandonedGroups abandoned = AbandonedGroups.NONE;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -385,6 +389,16 @@ public final class NodeTelemetry
     @Override
     public HeapBudget heapBudget() {
         return Objects.requireNonNull(heap);
+    }
+
+    /** Sets the test of {@link #isUpgraded}. */
+    public void upgradedWhen(BooleanSupplier test) {
+        upgraded = test;
+    }
+
+    @Override
+    public boolean isUpgraded() {
+        return upgraded.getAsBoolean();
     }
 
     @Override

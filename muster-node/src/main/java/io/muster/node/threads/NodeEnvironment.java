@@ -1,5 +1,8 @@
 package io.muster.node.threads;
 
+import io.muster.MusterConfig;
+import io.muster.config.HeapMeter;
+import io.muster.config.JvmHeap;
 import io.muster.duty.Duty;
 import io.muster.duty.DutyRunner;
 import io.muster.duty.WakeSignal;
@@ -106,6 +109,11 @@ public interface NodeEnvironment {
      */
     default InstantSource clock() {
         return InstantSource.system();
+    }
+
+    /** Returns the meter of the heap of a node with the given configuration. */
+    default HeapMeter heap(MusterConfig config) {
+        return new JvmHeap();
     }
 
     /** Returns a new thread-safe random generator. */

@@ -54,6 +54,7 @@ public final class CommandCompatibility {
     private final @Nullable RepeatedWrites repeats;
     private final @Nullable KeyAdmission keys;
     private @Nullable SecretRenewal secrets;
+    private @Nullable HeapAdmission heap;
     private BooleanSupplier caughtUp = () -> true;
     private BooleanSupplier rollsOut = () -> false;
     private Function<@Nullable CommandId, @Nullable MusterException> inDispute = id -> null;
@@ -95,6 +96,7 @@ public final class CommandCompatibility {
             return repeated;
         }
         MusterException full = refusalOfBacklog(id, envelope);
+        full = full != null ? full : refusalOfHeap(id, envelope);
         full = full != null || keys == null ? full : keys.refusal(id, envelope);
         if (full != null) {
             return full;
@@ -168,6 +170,12 @@ public final class CommandCompatibility {
         }
         String why = RefusalCode.BACKLOG_PHRASE + " for " + destinations + " (the list of problems says why it waits)";
         return onceCaughtUp(new OverloadedException(why, Duration.ofSeconds(1), id), id);
+    }
+
+    /** Returns the exception that refuses a write because the heap is full, or null. */
+    private @Nullable MusterException refusalOfHeap(@Nullable CommandId id, Payload envelope) {
+        MusterException full = heap == null ? null : heap.refusal(id, envelope);
+        return full == null || (keys != null && keys.isRepetition(envelope)) ? null : onceCaughtUp(full, id);
     }
 
     private boolean imports(Payload envelope) {
@@ -269,6 +277,12 @@ public final class CommandCompatibility {
     /** Sets the source of the refusal of a leader whose results must not reach a caller, because of a dispute. */
     public CommandCompatibility deferringWith(Function<@Nullable CommandId, @Nullable MusterException> refusal) {
         inDispute = refusal;
+        return this;
+    }
+
+    /** Sets the check of the heap. */
+    public CommandCompatibility within(HeapAdmission admission) {
+        heap = admission;
         return this;
     }
 

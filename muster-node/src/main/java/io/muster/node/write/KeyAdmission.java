@@ -162,7 +162,7 @@ public final class KeyAdmission {
         if (Envelope.needsResult(envelope) && supportsReceipts()) {
             Envelope.markPinned(envelope);
         }
-        if (usage.hasOldResult(now, key.windowMillis()) && budget.isExhausted(now) && shrinks(key)) {
+        if (usage.hasOldResult(now, key.windowMillis()) && budget.shrinks(now) && shrinks(key)) {
             Envelope.markShrinking(envelope);
         }
     }
@@ -172,7 +172,7 @@ public final class KeyAdmission {
      * one without writes must make room too.
      */
     byte @Nullable [] shrinking() {
-        if (!budget.mayBeExhausted()) {
+        if (!budget.mayShrink()) {
             return null;
         }
         IdempotencyKeys.Usage usage = table.get().usage();
@@ -180,7 +180,7 @@ public final class KeyAdmission {
         if (Math.abs(now - shrunkAt) < SHRINKING_PAUSE_MILLIS
                 || !usage.hasOldResult(now, budget.window())
                 || !caughtUp.getAsBoolean()
-                || !budget.isExhausted(now)
+                || !budget.shrinks(now)
                 || !supportsReceipts()) {
             return null;
         }

@@ -1,49 +1,33 @@
 package io.muster.service.internal;
 
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 /**
- * The data that one shard or topic can give up.
+ * The data that one shard or topic can give up: completed work and handled messages with the default retention.
  *
- * @param spare the bytes with a default retention
- * @param retained the other bytes, which are evicted only if no holder has spare ones
+ * @param evictor removes the given number of the oldest bytes, if this node leads the group
  */
-public record Evictable(long spare, long retained, Evictor evictor) {
-    /** Removes data of one holder. */
-    public interface Evictor {
-        /** Removes the oldest {@code bytes}. Only with {@code alsoRetained} may they be other than spare. */
-        void evict(long bytes, boolean alsoRetained);
-    }
-
-    /** A service whose data the heap budget can evict. */
+public record Evictable(long bytes, LongConsumer evictor) {
+    /** A service whose data gives way when the heap fills. */
     public interface Source {
-        /** Measures this node's replicas, in heap bytes. An evictor acts only if this node leads its group. */
+        /** Measures this node's replicas. */
         List<Evictable> evictable();
     }
 
-    /**
-     * Frees bytes, from the largest holders first. The choice depends only on the arguments, so apply may use it.
-     *
-     * @param wanted the bytes to free if they are spare
-     * @param needed the bytes to free in any case
-     */
-    public static void free(List<Evictable> holders, long wanted, long needed) {
-        long[] spare = holders.stream().mapToLong(Evictable::spare).toArray();
-        long[] retained = holders.stream().mapToLong(Evictable::retained).toArray();
-        long spareMax = largestRest(spare, wanted);
-        long retainedMax = largestRest(retained, needed - LongStream.of(spare).sum());
+    /** Frees bytes, from the largest holders first. */
+    public static void free(List<Evictable> holders, long wanted) {
+        long rest = largestRest(holders.stream().mapToLong(Evictable::bytes).toArray(), wanted);
         for (Evictable holder : holders) {
-            long cut = Math.max(0, holder.retained - retainedMax);
-            long all = Math.max(0, holder.spare - spareMax) + cut;
-            if (all > 0) {
-                holder.evictor.evict(all, cut > 0);
+            if (holder.bytes > rest) {
+                holder.evictor.accept(holder.bytes - rest);
             }
         }
     }
 
-    /** Returns the highest bound on all sizes that frees {@code bytes}, or 0 if none does. */
-    private static long largestRest(long[] sizes, long bytes) {
+    /** Returns the highest bound on all sizes that frees {@code bytes}, or 0 if none does. Apply uses it. */
+    public static long largestRest(long[] sizes, long bytes) {
         long[] sorted = LongStream.of(sizes).sorted().toArray();
         long rest = Math.max(0, LongStream.of(sizes).sum() - bytes);
         for (int i = 0; i < sorted.length; i++) {

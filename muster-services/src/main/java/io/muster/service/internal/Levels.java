@@ -77,6 +77,9 @@ public final class Levels {
     /** Locks: a reserve of rate limiters for each rate. Topics: a full table drops the unused topics. */
     public static final int NO_LOCK_OUTS = 9;
 
+    /** Shards and topics: no limit cuts a retention that the application has set, or evicts a failure. */
+    public static final int KEPT_RETENTIONS = 9;
+
     /** The floor of the shards, of the topics, and of the locks and schedules. */
     public static final int FLOOR = 8;
 

@@ -13,6 +13,7 @@ import io.muster.ServiceException;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
 import io.muster.apply.KeySizes;
+import io.muster.apply.NewerCommands;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -192,6 +193,20 @@ public final class ServiceGroup<C, R> {
                 throw unsent(e);
             }
             raised = true;
+        }
+    }
+
+    /**
+     * Writes a command at the newest level, if this node leads a group below it that is in use, and all members support
+     * that level.
+     */
+    public void reachNewest(C command) {
+        if (state.hasNewer()
+                && state.isAtFloor()
+                && leadingTerm() > 0
+                && node.telemetry() instanceof NewerCommands.Source members
+                && members.isUpgraded()) {
+            var unused = group.call(state.encodeAtNewest(command), defaults.withForward(false));
         }
     }
 

@@ -68,6 +68,11 @@ public final class ServiceState<C, R>
         return encode(command, logic.floor());
     }
 
+    /** Encodes a command so that it raises the group to the newest level. */
+    byte[] encodeAtNewest(C command) {
+        return encode(command, logic.level());
+    }
+
     private byte[] encode(C command, int level) {
         try {
             return Packer.pack(out -> {

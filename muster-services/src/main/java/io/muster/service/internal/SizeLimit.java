@@ -5,40 +5,36 @@ import io.muster.config.HeapBudget;
 import io.muster.spi.ConfigKey;
 import java.util.function.LongSupplier;
 
-/** The limit of one group's size: the configured value, or else what the heap budget leaves. Thread-safe. */
+/** The limit of one group's size: the configured value, or less if the heap has no room for that. Thread-safe. */
 public final class SizeLimit {
     private final HeapBudget.Account account;
+    private final String group;
     private final String key;
     private final long ceiling;
-    private final boolean derived;
-
-    // The heap beyond the counted size, of all rows and of those that cannot be evicted.
-    private volatile long overhead;
-    private volatile long occupiedOverhead;
+    private final boolean byDefault;
 
     /**
-     * Creates a limit, and adds the group to the budget.
+     * Creates a limit, and adds the group to the heap budget.
      *
-     * @param key the property, whose default is the highest derived limit
+     * @param kind the name under which the status lists the group's data
      * @param bytes returns the group's size at once, on any thread
      */
-    public SizeLimit(MusterNode node, ConfigKey<Long> key, LongSupplier bytes) {
+    public SizeLimit(MusterNode node, String group, String kind, ConfigKey<Long> key, LongSupplier bytes) {
+        this.group = group;
         this.key = key.name();
         this.ceiling = node.config().get(key);
-        this.derived = !node.config().beans().containsKey(key.name());
-        this.account = HeapBudget.of(node).open(() -> bytes.getAsLong() + overhead, !derived);
+        this.byDefault = !node.config().beans().containsKey(key.name());
+        this.account = HeapBudget.of(node).open(kind, bytes);
     }
 
-    /** Records the size, how much of it can be evicted, and the heap that each of its bytes takes. */
-    public void measured(long size, long evictable, double heapPerByte) {
-        overhead = (long) ((heapPerByte - 1) * size);
-        occupiedOverhead = (long) ((heapPerByte - 1) * (size - evictable));
-        account.setEvictable((long) (heapPerByte * evictable));
+    /** Records how much of the size can be evicted. */
+    public void setEvictable(long bytes) {
+        account.setEvictable(bytes);
     }
 
-    /** Returns whether this limit follows the heap. */
-    public boolean isDerived() {
-        return derived;
+    /** Returns whether the property is not set, so that reserves may exceed it. */
+    public boolean isDefault() {
+        return byDefault;
     }
 
     /** Returns the value of the property, which does not depend on any heap. */
@@ -48,9 +44,7 @@ public final class SizeLimit {
 
     /** Returns the limit for the data that cannot be evicted. It changes as the other holders grow and shrink. */
     public long maxBytes() {
-        return derived
-                ? Math.clamp(account.allowed() - occupiedOverhead, HeapBudget.GROUP_BYTES_MIN, ceiling)
-                : ceiling;
+        return Math.min(ceiling, Math.max(HeapBudget.GROUP_BYTES_MIN, account.allowed(group)));
     }
 
     /** Names a limit in a refusal. */
@@ -58,8 +52,10 @@ public final class SizeLimit {
         return key + " (" + maxBytes + " bytes" + advice(maxBytes) + ")";
     }
 
-    /** Returns the remedy if the budget has lowered a limit, and otherwise the empty string. */
+    /** Returns the remedy if the heap has lowered a limit, and otherwise the empty string. */
     public String advice(long maxBytes) {
-        return maxBytes < ceiling ? "; the heap budget leaves no more: remove data, or raise the heap" : "";
+        return maxBytes < ceiling
+                ? "; " + HeapBudget.FULL_PHRASE + " leaves no more: remove data, or raise the heap"
+                : "";
     }
 }

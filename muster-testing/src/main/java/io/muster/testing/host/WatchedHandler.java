@@ -76,6 +76,11 @@ final class WatchedHandler
     }
 
     @Override
+    public boolean storesNothing(byte[] command) {
+        return WorkSource.of(replica).storesNothing(command);
+    }
+
+    @Override
     public boolean hasChangeStreams() {
         return WorkSource.of(replica).hasChangeStreams();
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ public final class SimNode {
     private final PlannedCrash plannedCrash;
     private final Slowness slowness;
     private String lastDiskError = "";
+    private LongSupplier otherHeap = () -> 0;
 
     SimNode(SimWorld world, int index, SimState.Factory states) {
         this.world = world;
@@ -73,6 +75,15 @@ public final class SimNode {
     /** Returns the display name, such as {@code n1}. */
     public String name() {
         return "n" + (index + 1);
+    }
+
+    /** Sets the bytes that beans and the application hold on the heap, also across restarts. */
+    public void holdHeap(LongSupplier bytes) {
+        otherHeap = bytes;
+    }
+
+    long otherHeap() {
+        return otherHeap.getAsLong();
     }
 
     /** Returns whether the node's event loop is running. */

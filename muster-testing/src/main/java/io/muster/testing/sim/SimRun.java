@@ -2,6 +2,9 @@ package io.muster.testing.sim;
 
 import io.muster.Consistency;
 import io.muster.MusterConfig;
+import io.muster.config.HeapBudget;
+import io.muster.config.HeapMeter;
+import io.muster.config.RuntimeKeys;
 import io.muster.duty.Duty;
 import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
@@ -88,6 +91,17 @@ final class SimRun implements NodeEnvironment, StepObserver {
     void boot(MusterConfig config, Map<String, CommandHandler> handlers, long schema) {
         running = new RuntimeFactory(this)
                 .start(config, handlers, node.world().kinds(), schema, Storage.STANDARD, PeerExtensions.NONE);
+    }
+
+    @Override
+    public HeapMeter heap(MusterConfig config) {
+        return new SimHeap(config.get(RuntimeKeys.HEAP).orElseGet(Runtime.getRuntime()::maxMemory), () -> {
+            RunningNode known = running;
+            long counted = known != null && known.telemetry() instanceof HeapBudget.Source source
+                    ? source.heapBudget().counted()
+                    : 0;
+            return counted + node.otherHeap();
+        });
     }
 
     /** Adds the node's count of deduplicated commands to the counters of the simulation. */

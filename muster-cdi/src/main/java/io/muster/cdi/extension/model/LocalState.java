@@ -15,10 +15,12 @@ import java.util.Set;
  * @param seeded the replicated classes whose first state may differ between nodes
  * @param contextUses the reads that use or may use the request or the thread of their caller
  * @param startingWork the writes that can start a job, a workflow or a publication
+ * @param storingNothing the writes that cannot make the state larger
  */
 public record LocalState(
         Map<Class<?>, Set<Field>> caches,
         Map<Class<?>, String> outsideBuffers,
         Set<Class<?>> seeded,
         Map<Method, ContextUse> contextUses,
-        Set<Method> startingWork) {}
+        Set<Method> startingWork,
+        Set<Method> storingNothing) {}

@@ -86,6 +86,7 @@ public final class BeanStateMachine
     private boolean rolledBack;
     private Consumer<Consumer<CommandHandler>> copies = Rewindable.super::withCopy;
     private Set<Integer> startingWork = Set.of();
+    private Set<Integer> storingNothing = Set.of();
     private final ExceptionCopies exceptions = new ExceptionCopies();
     private final RecentFailures recent = new RecentFailures();
     private final BeanGroupState state;
@@ -217,9 +218,15 @@ public final class BeanStateMachine
         events.flush(last);
     }
 
-    /** Names the writes that can start work. Call it before the node starts. */
-    public void startsWorkIn(Set<Method> writes) {
-        startingWork = table.numbers(writes);
+    /** Names the writes that can start work, and those that store nothing. Call it before the node starts. */
+    public void classify(Set<Method> starting, Set<Method> notStoring) {
+        startingWork = table.numbers(starting);
+        storingNothing = table.numbers(notStoring);
+    }
+
+    @Override
+    public boolean storesNothing(byte[] command) {
+        return storingNothing.contains(number(command));
     }
 
     @Override

@@ -87,7 +87,8 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
         ServiceGroup<DataCommand, DataReply> group =
                 new ServiceGroup<>(node, DataState.GROUP, handler, DataCommand.Upgrade::new);
         handler.announceLevel(node);
-        SizeLimit limit = new SizeLimit(node, ServiceKeys.COLLECTIONS_MAX_BYTES, state.table()::bytes);
+        SizeLimit limit = new SizeLimit(
+                node, DataState.GROUP, "collections", ServiceKeys.COLLECTIONS_MAX_BYTES, state.table()::bytes);
         if (!group.onClient()) {
             node.telemetry().gauge("muster_collections_bytes", state.table()::bytes);
             state.restrictions().watch(CountLimits.of(node));

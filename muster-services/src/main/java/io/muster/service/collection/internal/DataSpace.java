@@ -102,6 +102,6 @@ final class DataSpace {
 
     private long maxBytes() {
         long known = lowered;
-        return known > 0 && limit.isDerived() ? known : limit.maxBytes();
+        return known > 0 ? Math.min(known, limit.ceiling()) : limit.maxBytes();
     }
 }

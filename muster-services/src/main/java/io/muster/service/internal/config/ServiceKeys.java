@@ -129,13 +129,11 @@ public final class ServiceKeys implements ModuleKeys {
     public static final ConfigKey<Long> COLLECTIONS_MAX_BYTES = KEYS.size(
                     "muster.collections.max-bytes", "1KiB", "1TiB")
             .byDefault("128MiB")
-            .describe("Maximum size of all collections: their keys and values, plus 256 bytes for each entry."
-                    + " If it is not set, the heap budget also applies.");
+            .describe("Maximum size of all collections: their keys and values, plus 256 bytes for each entry.");
 
     public static final ConfigKey<Long> TOPICS_MAX_BYTES = KEYS.size("muster.topics.max-bytes", "1KiB", "1TiB")
             .byDefault("128MiB")
-            .describe("Maximum size of all durable topics: their messages, plus 128 bytes for each."
-                    + " If it is not set, the heap budget also applies.");
+            .describe("Maximum size of all durable topics: their messages, plus 128 bytes for each.");
 
     public static final ConfigKey<String> SCHEDULING_AFTER_RECOVERY = KEYS.choice(
                     "muster.scheduling.after-recovery", "skip", "run")
@@ -191,8 +189,7 @@ public final class ServiceKeys implements ModuleKeys {
 
     public static final ConfigKey<Long> SHARD_MAX_BYTES = KEYS.size("muster.shard.max-bytes", "64KiB", "1TiB")
             .byDefault("32MiB")
-            .describe("Estimated heap size of one shard beyond which new work is refused."
-                    + " If it is not set, the heap budget also applies.");
+            .describe("Estimated heap size of one shard beyond which new work is refused.");
 
     public static final ConfigKey<Integer> SHARD_WEIGHT = KEYS.integer("muster.shard.weight", 0, 1000)
             .byDefault("1")

@@ -26,6 +26,7 @@ public enum Operation {
     NODE(read("node", "", "Describes this node and all its groups.")),
     PROBLEMS(read("problems", "", "Lists what needs an operator, the most urgent first. It needs no quorum.")),
     WORK(read("work", "", "Counts the waiting, running and failed work, every ten seconds of the last half hour.")),
+    HEAP(read("heap", "", "Tells how full the heap of the members is, and what holds it.")),
     MEMBERS(read("members", "group", "Lists the members as the leader sees them, if it is reachable.")),
     LOAD(read("load", "", "Lists the write and commit counters of the members that answer.")),
     MEMBERS_ADD(change(

@@ -120,6 +120,7 @@ public final class ManagementApi {
         if (!node.config().client()) {
             trend.start();
             all.add(Route.list(Operation.WORK, WorkTrend.Sample.class, in -> trend.samples()));
+            all.add(Route.of(Operation.HEAP, HeapShare.class, in -> HeapShare.of(node)));
             all.addAll(new ClusterRoutes(services, started).routes());
             ProblemMonitor problems = services.unwrap(ProblemMonitor.class);
             problems.add(access);

@@ -24,7 +24,7 @@ final class FullShards {
      *
      * @param keepsReply whether the work leaves a reply for the window of its key
      * @param key its idempotency key, or null
-     * @param limit the caller's {@code muster.shard.max-bytes}, or 0 if that follows the heap
+     * @param limit the caller's {@code muster.shard.max-bytes}, or 0 if that is not set
      */
     record Need(
             String part,
@@ -62,7 +62,8 @@ final class FullShards {
 
     private long millisUntilRoom(ShardState state, Need need) {
         long now = now();
-        long limit = need.limit() == 0 ? shards.maxBytes(state.id()) : need.limit();
+        long own = shards.maxBytes(state.id());
+        long limit = need.limit() == 0 || own < shards.limit(state.id()).ceiling() ? own : need.limit();
         ShardUsage usage = state.usage(limit, now);
         long missing = (need.keepsReply() ? usage.charged() : usage.chargedBesideReplies()) + need.bytes() - limit;
         boolean reserved = need.limit() == 0 && state.bytesOf(need.part()) + need.bytes() <= limit / 8;

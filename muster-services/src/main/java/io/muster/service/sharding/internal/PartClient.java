@@ -77,11 +77,14 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     public void checkRoom(ShardId shard, long bytes, boolean keepsReply, @Nullable String key) {
         awaitReadable(shard);
         if (!shards.hasRoom(shard, bytes, options().timeout())) {
-            long max = shards.maxBytes(shard);
-            long limit = shards.limit(shard).isDerived() ? 0 : max;
+            long limit =
+                    shards.limit(shard).isDefault() ? 0 : shards.limit(shard).ceiling();
             Duration wait =
                     shards.full().untilRoom(shard, new FullShards.Need(part.name(), bytes, keepsReply, key, limit));
             if (wait.isPositive()) {
+                long max = shards.holds(shard)
+                        ? shards.maxBytes(shard)
+                        : shards.usages().read(shard, Consistency.LOCAL).limit();
                 throw new OverloadedException(
                         shard.name() + " (muster.shard.max-bytes=" + max
                                 + shards.limit(shard).advice(max) + ")",

@@ -5,6 +5,7 @@ import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.codes.ServiceCodes;
 import io.muster.config.HeapBudget;
+import io.muster.config.HeapUsage;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Evictable;
 import io.muster.service.internal.ServiceModule;
@@ -99,8 +100,6 @@ public final class ShardModule implements ServiceModule, ProblemSource, Evictabl
         Shards shards = now.shards();
         MusterNode node = shards.node();
         Map<String, ShardRunner> runners = now.runners();
-        HeapCheck.warning(node.config(), states.size(), HeapBudget.of(node).heap())
-                .ifPresent(text -> Driver.LOG.log(Level.WARNING, text));
         for (ShardRunner runner : runners.values()) {
             String label = "{group=\"" + runner.id().name() + "\"}";
             node.telemetry().gauge("muster_shard_bytes" + label, () -> shards.bytes(runner.id()));
@@ -153,17 +152,15 @@ public final class ShardModule implements ServiceModule, ProblemSource, Evictabl
      */
     public Map<ShardId, ShardUsage> usage() {
         Shards shards = started().shards();
-        HeapBudget heap = HeapBudget.of(shards.node());
+        HeapUsage heap = HeapBudget.of(shards.node()).usage();
         long held = Math.max(1, layout.all().stream().filter(shards::holds).count());
-        long room = (long) ((heap.total() - heap.occupied()) / HeapCheck.HEAP_PER_BYTE / held);
+        long room = heap == null ? 0 : (heap.at(HeapUsage.FULL) - heap.occupied()) / held;
         Map<ShardId, ShardUsage> usage = new TreeMap<>();
         for (ShardId id : layout.all()) {
             ShardUsage own = shards.usages().peek(id);
             usage.put(
                     id,
-                    shards.limit(id).isDerived()
-                            ? own.limitedTo(Math.max(HeapBudget.GROUP_BYTES_MIN, own.occupied() + room))
-                            : own);
+                    heap != null ? own.limitedTo(Math.max(HeapBudget.GROUP_BYTES_MIN, own.occupied() + room)) : own);
         }
         return usage;
     }

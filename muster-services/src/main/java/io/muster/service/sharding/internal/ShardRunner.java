@@ -126,6 +126,7 @@ final class ShardRunner {
             }
             return begin(term) ? Duration.ZERO : Duration.ofMillis(50);
         }
+        shards.reachNewest(id);
         shards.space(id).logLimits();
         warnIfNearlyFull();
         for (var factory : factories.entrySet()) {

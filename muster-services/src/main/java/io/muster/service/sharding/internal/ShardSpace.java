@@ -1,6 +1,5 @@
 package io.muster.service.sharding.internal;
 
-import io.muster.config.HeapBudget;
 import io.muster.service.internal.Evictable;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.SizeLimit;
@@ -9,9 +8,6 @@ import java.util.Optional;
 
 /** Connects one shard to the heap budget. This class is thread-safe. */
 final class ShardSpace {
-    /** The most heap that a row takes beyond its counted size. */
-    private static final int ROW_OVERHEAD = 400;
-
     private final Shards shards;
     private final ShardState state;
     private final SizeLimit limit;
@@ -19,7 +15,8 @@ final class ShardSpace {
     ShardSpace(Shards shards, ShardState state) {
         this.shards = shards;
         this.state = state;
-        this.limit = new SizeLimit(shards.node(), ServiceKeys.SHARD_MAX_BYTES, () -> state.publishedBytes);
+        this.limit = new SizeLimit(
+                shards.node(), state.id().name(), "shards", ServiceKeys.SHARD_MAX_BYTES, () -> state.publishedBytes);
     }
 
     SizeLimit limit() {
@@ -30,7 +27,7 @@ final class ShardSpace {
     Optional<Evictable> measure() {
         if (!shards.holds(state.id())) {
             state.publishedBytes = 0;
-            limit.measured(0, 0, 1);
+            limit.setEvictable(0);
         }
         return shards.peek(state.id(), same -> measureLocked(), Optional.empty());
     }
@@ -38,30 +35,20 @@ final class ShardSpace {
     private Optional<Evictable> measureLocked() {
         long now = LogClock.now(shards.node().host()).toEpochMilli();
         long bytes = state.bytes();
-        long evictable = state.usage(0, now).evictable();
-        long spare = Math.min(evictable, state.spareBytes(now));
-        long retained = Math.clamp(bytes - spare - HeapBudget.GROUP_BYTES_MIN, 0, evictable - spare);
-        double cost = Math.min(
-                HeapCheck.HEAP_PER_BYTE,
-                1 + (double) ROW_OVERHEAD * state.tables().rows() / Math.max(1, bytes));
+        long spare = Math.min(state.usage(0, now).evictable(), state.spareBytes(now));
         state.publishedBytes = bytes;
-        limit.measured(bytes, spare + retained, cost);
-        return limit.isDerived()
-                ? Optional.of(new Evictable(
-                        (long) (cost * spare),
-                        (long) (cost * retained),
-                        (cut, alsoRetained) -> evict(bytes - (long) (cut / cost), alsoRetained)))
-                : Optional.empty();
+        limit.setEvictable(spare);
+        return Optional.of(new Evictable(spare, cut -> evict(bytes - cut)));
     }
 
-    private void evict(long maxBytes, boolean alsoRetained) {
+    private void evict(long maxBytes) {
         if (shards.leadingTerm(state.id()) != 0) {
-            write(new ShardCommand.Evict(maxBytes, alsoRetained));
+            write(new ShardCommand.Evict(maxBytes, false));
         }
     }
 
     /**
-     * Logs this node's idempotency window, and its derived limit while the shard is near it, so that apply knows when
+     * Logs this node's idempotency window, and its present limit while the shard is near it, so that apply knows when
      * it is full. For the leader.
      */
     void logLimits() {

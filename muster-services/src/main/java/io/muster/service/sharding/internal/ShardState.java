@@ -109,7 +109,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     @Override
     public int level() {
-        return Levels.ONE_BUDGET;
+        return Levels.KEPT_RETENTIONS;
     }
 
     @Override

@@ -111,6 +111,11 @@ final class Shards {
                 Bytes.of(((SecretSource) node.host().system()).newSecret()));
     }
 
+    /** Raises a shard that this node leads to the newest command level, once all members support it. */
+    void reachNewest(ShardId id) {
+        replica(id).group().reachNewest(new ShardCommand.Upgrade(Levels.KEPT_RETENTIONS));
+    }
+
     boolean stopping() {
         return stopping;
     }

@@ -157,6 +157,11 @@ public final class ChangeSource
     }
 
     @Override
+    public boolean storesNothing(byte[] command) {
+        return WorkSource.of(handler).storesNothing(command);
+    }
+
+    @Override
     public boolean startsAnyWork() {
         return WorkSource.of(handler).startsAnyWork() || !seenStarting.isEmpty();
     }

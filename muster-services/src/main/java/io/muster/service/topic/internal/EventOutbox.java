@@ -240,7 +240,7 @@ final class EventOutbox {
     synchronized void limitBy(HeapBudget heap) {
         if (!counted) {
             counted = true;
-            var unused = heap.open(this::bytes, false);
+            var unused = heap.open("backlog", this::bytes);
         }
         bytesMax = heap.buffer(BYTES_MAX);
     }

@@ -13,9 +13,6 @@ import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.TimerDriver;
-import io.muster.service.internal.problems.Findings;
-import io.muster.service.internal.problems.HeapKeeper;
-import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockService;
@@ -38,7 +35,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the group {@code muster-topics} and implements {@link Topics}. */
-public final class TopicModule implements ServiceModule, Topics, Evictable.Source, ProblemSource {
+public final class TopicModule implements ServiceModule, Topics, Evictable.Source {
     private final TopicTables tables = new TopicTables();
     private final ServiceState<TopicCommand, TopicReply> handler =
             new ServiceState<>("topics", TopicCommand.class, TopicReply.class, new TopicState(tables));
@@ -96,14 +93,6 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
         } catch (MusterException unreadable) {
             return List.of();
         }
-    }
-
-    @Override
-    public void findProblems(Findings findings) {
-        var group = running().group;
-        findings.add(
-                "cuts of topics",
-                () -> group.local(() -> HeapKeeper.cuts(group.node(), tables.cuts.rows(), "muster.topics.max-bytes")));
     }
 
     /** Starts to move the events of a group to their topics. A client leaves that to the members. */

@@ -6,6 +6,7 @@ import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.apply.KeySizes;
 import io.muster.config.HeapBudget;
+import io.muster.config.HeapUsage;
 import io.muster.scope.AcceptedWork;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * fixed limit that the command carries. This class is thread-safe.
  */
 final class TopicSpace {
+    /** The most that a client publishes without asking. The members may measure less room at any time. */
+    private static final long CREDIT_MAX = 256 << 10;
+
     private final ServiceGroup<TopicCommand, TopicReply> group;
     private final TopicTables tables;
     private final SizeLimit limit;
@@ -56,11 +60,11 @@ final class TopicSpace {
     TopicSpace(ServiceGroup<TopicCommand, TopicReply> group, TopicTables tables) {
         this.group = group;
         this.tables = tables;
-        this.limit = new SizeLimit(group.node(), ServiceKeys.TOPICS_MAX_BYTES, tables::bytes);
+        this.limit =
+                new SizeLimit(group.node(), TopicState.GROUP, "topics", ServiceKeys.TOPICS_MAX_BYTES, tables::bytes);
         this.room = ServiceQuery.declare(group, "room", Need.class, Room.class, this::roomFor);
         this.wait = ServiceQuery.declare(group, "wait", Need.class, Long.class, this::millisUntilRoom);
         this.lacking = ServiceQuery.declare(group, "lacking", Need.class, String.class, this::exceededLimit);
-        FormerSpaceQueries.serve(group);
         group.serveStoredReplies();
     }
 
@@ -113,7 +117,7 @@ final class TopicSpace {
         var beyond = new TopicCommand.Publish(publish.topic(), publish.type(), publish.values(), withReserve());
         TopicCommand command = AcceptedWork.consumes(need.topic())
                 ? new TopicCommand.Republish(beyond)
-                : limit.isDerived() && ask(need).reserved() ? beyond : publish;
+                : limit.isDefault() && ask(need).reserved() ? beyond : publish;
         try {
             return group.call(command, group.options().withIdempotencyKey(key));
         } catch (IdempotencyConflictException conflict) {
@@ -146,13 +150,15 @@ final class TopicSpace {
         if (backlog - trimmed + need.bytes() > retention.maxBytes()) {
             return "topic '" + need.topic() + "' (its retention is reached; its consumers must catch up)";
         }
-        long excess = tables.bytes() - trimmed + need.bytes() - ceiling();
+        // A topic that has reached its own retention replaces its oldest messages.
+        long growth = Math.min(need.bytes(), retention.maxBytes() - (topic == null ? 0 : topic.bytes()));
+        long excess = tables.bytes() + growth - ceiling();
         return excess > 0
                         && excess
                                 > tables.topics.rows().keySet().stream()
-                                        .mapToLong(tables::unneeded)
+                                        .mapToLong(tables::spare)
                                         .sum()
-                        && !(limit.isDerived() && roomFor(need).reserved())
+                        && !(limit.isDefault() && roomFor(need).reserved())
                 ? limit.describe(ceiling())
                 : null;
     }
@@ -183,7 +189,7 @@ final class TopicSpace {
         }
         TopicReply reply = group.call(command.apply(ceiling()));
         return reply.kind() == TopicReply.Kind.FULL
-                        && limit.isDerived()
+                        && limit.isDefault()
                         && ask(need).reserved()
                 ? group.call(command.apply(withReserve()))
                 : reply;
@@ -194,15 +200,14 @@ final class TopicSpace {
     }
 
     private @Nullable TopicReply refusal(Need need) {
-        if (!limit.isDerived()
-                || (group.onClient()
-                        ? credit.addAndGet(-need.bytes()) >= 0
-                        : tables.bytes() + need.bytes() <= limit.maxBytes()
-                                || group.local(() -> roomFor(need)).admits())) {
+        if ((group.onClient()
+                ? credit.addAndGet(-need.bytes()) >= 0
+                : tables.bytes() + need.bytes() <= limit.maxBytes()
+                        || group.local(() -> roomFor(need)).admits())) {
             return null;
         }
         Room seen = ask(need);
-        credit.set(seen.free() / 16);
+        credit.set(Math.min(seen.free() / 16, CREDIT_MAX));
         return seen.admits() ? null : TopicReply.refused(TopicReply.Kind.FULL, limit.describe(seen.limit()));
     }
 
@@ -216,7 +221,7 @@ final class TopicSpace {
 
     private Room roomFor(Need need) {
         TopicTables.Topic topic = tables.topics.find(need.topic());
-        long backlog = topic == null ? 0 : topic.bytes() - tables.unneeded(need.topic());
+        long backlog = topic == null ? 0 : topic.bytes() - tables.spare(need.topic());
         long max = limit.maxBytes();
         long free = max - tables.bytes() + sum(holders());
         // At its own retention, a topic no longer grows.
@@ -227,26 +232,25 @@ final class TopicSpace {
     }
 
     private long reserve() {
-        return tables.reserve(Math.max(
-                8 * HeapBudget.GROUP_BYTES_MIN, HeapBudget.of(group.node()).total()));
+        HeapUsage usage = HeapBudget.of(group.node()).usage(TopicState.GROUP);
+        return tables.reserve(Math.max(8 * HeapBudget.GROUP_BYTES_MIN, usage == null ? 0 : usage.heap() / 4));
     }
 
-    /** Reports the replica's size to the budget, and returns what each topic can give up. */
+    /** Returns what each topic can give up. It first raises the level, from which apply keeps all other messages. */
     List<Evictable> measure() {
+        group.reachNewest(new TopicCommand.Upgrade());
         List<Evictable> holders = group.local(this::holders);
-        limit.measured(tables.bytes(), sum(holders), 1);
+        limit.setEvictable(sum(holders));
         return holders;
     }
 
     private List<Evictable> holders() {
         List<Evictable> holders = new ArrayList<>();
-        if (limit.isDerived()) {
-            long reserve = reserve();
-            tables.topics
-                    .rows()
-                    .forEach((name, topic) -> holders.add(
-                            tables.evictable(name, reserve, (bytes, retained) -> evict(name, topic.first(), bytes))));
-        }
+        long reserve = reserve();
+        tables.topics
+                .rows()
+                .forEach((name, topic) -> holders.add(new Evictable(
+                        Math.max(0, tables.spare(name) - reserve), bytes -> evict(name, topic.first(), bytes))));
         return holders;
     }
 
@@ -258,9 +262,7 @@ final class TopicSpace {
     }
 
     private static long sum(List<Evictable> holders) {
-        return holders.stream()
-                .mapToLong(each -> each.spare() + each.retained())
-                .sum();
+        return holders.stream().mapToLong(Evictable::bytes).sum();
     }
 
     private static long size(List<Bytes> values) {

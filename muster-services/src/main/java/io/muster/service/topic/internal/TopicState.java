@@ -16,13 +16,13 @@ import io.muster.service.topic.internal.TopicTables.Slot;
 import io.muster.service.topic.internal.TopicTables.Stored;
 import io.muster.service.topic.internal.TopicTables.Topic;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /** Applies the commands of the durable topics. */
 final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
@@ -47,7 +47,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
 
     @Override
     public int level() {
-        return Levels.ONE_BUDGET;
+        return Levels.KEPT_RETENTIONS;
     }
 
     @Override
@@ -194,8 +194,11 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         }
         // Finds the oldest messages that must go. They are removed only if that makes enough room.
         long missing = Math.max(topic.bytes() + size - max, state.bytes() + size - totalMax);
+        boolean cuts = state.all.level() >= Levels.KEPT_RETENTIONS
+                && !topic.retention().equals(Retention.DEFAULT)
+                && missing > topic.bytes() + size - max;
         long keep = topic.first();
-        for (long limit = missing > 0 ? removableBelow(name, topic, false) : keep;
+        for (long limit = missing > 0 && !cuts ? removableBelow(name, topic, false) : keep;
                 missing > 0 && keep < limit;
                 keep++) {
             missing -= state.messages.require(new Slot(name, keep)).size();
@@ -230,13 +233,23 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
      */
     private long makeRoom(long growth, long totalMax, Instant now) {
         long reserve = state.reserve(totalMax);
-        List<Evictable> holders = new ArrayList<>();
         SortedSet<String> names = new TreeSet<>(state.topics.rows().keySet());
-        for (String name : names) {
-            holders.add(state.evictable(name, reserve, (bytes, retained) -> evict(name, bytes, now)));
-        }
         long missing = state.bytes() + growth - totalMax;
-        Evictable.free(holders, missing, missing);
+        long[] spare = names.stream()
+                .mapToLong(name -> Math.max(0, state.spare(name) - reserve))
+                .toArray();
+        long[] retained = names.stream()
+                .mapToLong(name -> Math.max(0, state.unneeded(name) - state.spare(name) - reserve))
+                .toArray();
+        long spareMax = Evictable.largestRest(spare, missing);
+        long retainedMax = state.all.level() >= Levels.KEPT_RETENTIONS
+                ? Long.MAX_VALUE
+                : Evictable.largestRest(retained, missing - LongStream.of(spare).sum());
+        int at = 0;
+        for (String name : names) {
+            evict(name, Math.max(0, spare[at] - spareMax) + Math.max(0, retained[at] - retainedMax), now);
+            at++;
+        }
         long kept = 0;
         for (String name : names) {
             kept += Math.min(reserve, state.unneeded(name));
@@ -258,7 +271,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
     }
 
     private void noteCut(String name, Topic topic, Instant now) {
-        if (state.all.level() >= Levels.ONE_BUDGET && !topic.retention().equals(Retention.DEFAULT)) {
+        if (state.all.level() == Levels.ONE_BUDGET && !topic.retention().equals(Retention.DEFAULT)) {
             state.cuts.put(name, now.toEpochMilli());
         }
     }

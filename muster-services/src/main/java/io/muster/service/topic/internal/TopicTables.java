@@ -4,7 +4,6 @@ import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.EventPosition;
-import io.muster.service.internal.Evictable;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.Table;
@@ -65,7 +64,7 @@ final class TopicTables {
     final Table<String, Offsets> jumps = all.table("offsets", String.class, Offsets.class);
     final Table<Party, TopicCommand.Event> pieces = all.table("pieces", Party.class, TopicCommand.Event.class);
 
-    /** The log time at which each topic last lost messages within a retention that the application has set. */
+    /** The log time at which each topic last lost retained messages. Only command level 8 writes it, and nothing reads it. */
     final Table<String, Long> cuts = all.table("cuts", String.class, Long.class);
 
     /** A number above every offset of the topics that a full table has dropped. */
@@ -160,12 +159,10 @@ final class TopicTables {
         return limit / 8 / Math.max(8, topics.size());
     }
 
-    /** Returns what a topic can give up beyond a reserve. */
-    Evictable evictable(String name, long reserve, Evictable.Evictor evictor) {
-        long size = Math.max(0, unneeded(name) - reserve);
-        return topics.require(name).retention.equals(Retention.DEFAULT)
-                ? new Evictable(size, 0, evictor)
-                : new Evictable(0, size, evictor);
+    /** Returns the part of {@link #unneeded} that may be evicted: all of it with the default retention, or else none. */
+    long spare(String name) {
+        Topic topic = topics.find(name);
+        return topic != null && topic.retention.equals(Retention.DEFAULT) ? unneeded(name) : 0;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the applier writes.

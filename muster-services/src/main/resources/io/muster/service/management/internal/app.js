@@ -115,10 +115,16 @@ function showReleases(groups) {
   }), ...groups.filter(group => group.warning).map(group => element('p', 'warn', `${group.group}: ${group.warning}`)));
 }
 
+function showHeap({ maxBytes, usedBytes, evictableBytes, holders }) {
+  const size = bytes => Math.floor(bytes / 2 ** 20).toLocaleString() + ' MiB';
+  const parts = holders.filter(holder => holder.bytes >= 2 ** 20).map(holder => `; ${holder.name} ${size(holder.bytes)}`);
+  byId('heap').textContent = `Heap: ${Math.floor(100 * usedBytes / maxBytes)} % of ${size(maxBytes)}, ${size(evictableBytes)} evictable${parts.join('')}.`;
+}
+
 async function overview() {
   // The problems and the members need no quorum, so they are shown even if another call fails.
   const rest = Promise.all([call('shards'), call('placement'), call('releases'), call('events/recent', { after: state.events[0]?.id ?? '' }),
-    call('work').then(showWork)]);
+    call('work').then(showWork), call('heap').then(showHeap)]);
   rest.catch(() => {});
   const [problems, members] = await Promise.all([call('problems'), call('members')]);
   showProblems(problems);

@@ -52,6 +52,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -152,12 +153,19 @@ public final class LocalValueCheck {
                 .collect(Collectors.toSet());
         Map<Method, ContextUse> contextUses = new HashMap<>();
         checks.forEach(check -> check.addContextUses(contextUses));
-        Set<Method> startingWork = checks.stream()
+        Set<Method> storingNothing = writes(checks, Trace::storesNothing);
+        // Two beans may inherit one method.
+        storingNothing.removeAll(writes(checks, trace -> !trace.storesNothing()));
+        return new LocalState(
+                caches, buffers, seeded, contextUses, writes(checks, trace -> trace.startsWork), storingNothing);
+    }
+
+    private static Set<Method> writes(List<LocalValueCheck> checks, Predicate<Trace> test) {
+        return checks.stream()
                 .flatMap(check -> check.analyses.entrySet().stream())
-                .filter(each -> each.getValue().flow().trace().startsWork)
+                .filter(each -> test.test(each.getValue().flow().trace()))
                 .map(Map.Entry::getKey)
-                .collect(Collectors.toSet());
-        return new LocalState(caches, buffers, seeded, contextUses, startingWork);
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     /** Adds the reads, and the helpers that run as reads. Two beans may inherit one method. */

@@ -379,6 +379,7 @@ public final class CallVerdicts {
     }
 
     private Value unknown(Context context, String what) {
+        flow.trace().growsState = true;
         return flow.source(context, Kind.UNKNOWN, what, Kind.UNKNOWN.remedy());
     }
 

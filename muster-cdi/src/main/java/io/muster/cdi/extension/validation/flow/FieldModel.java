@@ -213,6 +213,8 @@ public final class FieldModel {
         if (owners(holder, field).isEmpty()) {
             flow.trace().keep(new Trace.Store(context.site(), holder, slot(field), value, field.getType()));
         }
+        flow.trace().growsState |=
+                !field.getType().isPrimitive() && (isState(holder, field) || holder.has(HeapObject.State.class));
         if (!owners(holder, field).isEmpty() && !isState(holder, field)) {
             assign(context, field, value);
         } else if (isState(holder, field)) {

@@ -78,6 +78,7 @@ record ForeignCalls(DataFlow flow, Heap heap, JdkModel jdk) {
             for (HeapObject object : call.receiver().objects()) {
                 if (object instanceof HeapObject.State(String field)
                         && call.descriptor().result().matches("[VZ]")) {
+                    flow.trace().growsState = true;
                     flow.reachesState(call.context(), inputs, field, call.name());
                 } else if (object instanceof HeapObject.Held(Field field)
                         && Modifier.isStatic(field.getModifiers())

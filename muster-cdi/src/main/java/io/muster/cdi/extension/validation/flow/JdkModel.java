@@ -412,6 +412,7 @@ public record JdkModel(DataFlow flow, Heap heap) {
         for (HeapObject object : target.objects()) {
             changed = changed.or(heap.stored(object, VIEWED));
         }
+        flow.trace().growsState |= changed.has(HeapObject.State.class) && !call.is(REMOVES) && !call.on(Number.class);
         flow.change(call.context(), changed, Heap.ELEMENTS, value, call.type().getSimpleName() + "." + call.name());
     }
 

@@ -175,6 +175,7 @@ final class MethodInterpreter {
         Value element = pop(width(opcode - Opcodes.IASTORE)).dependingOn(pop(1));
         Value array = pop(1);
         flow.implicit().onElement(context(), array, element);
+        flow.trace().growsState |= array.has(HeapObject.State.class);
         flow.change(context(), array, Heap.ELEMENTS, element, "an array store");
     }
 

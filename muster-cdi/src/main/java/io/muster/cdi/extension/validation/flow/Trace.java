@@ -152,6 +152,9 @@ public final class Trace {
     /** Whether a write starts a job, a workflow or a publication. */
     public boolean startsWork;
 
+    /** Whether the code changes the state other than by removing from containers and assigning primitives. */
+    boolean growsState;
+
     /** The writes that a read calls. */
     public final Set<Method> calledWrites = new LinkedHashSet<>();
 
@@ -187,6 +190,11 @@ public final class Trace {
     /** Returns the changes of replicated collections by methods of the JDK, whichever type the code gives them. */
     public Stream<Change> serviceChanges() {
         return changes.stream().filter(change -> change.target().has(HeapObject.Service.class));
+    }
+
+    /** Returns whether a write cannot make the state larger. Code that the analysis has not read may store. */
+    public boolean storesNothing() {
+        return !growsState && !startsWork && handovers.stream().allMatch(call -> JdkModel.isJdk(call.type()));
     }
 
     public void usesContext(ContextUse use) {

@@ -6,7 +6,6 @@ import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.problems.Causes;
 import io.muster.service.internal.problems.Findings;
-import io.muster.service.internal.problems.HeapKeeper;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemSource;
@@ -61,8 +60,6 @@ public final class WorkProblems implements ProblemSource {
         for (ShardId shard : shards) {
             findings.addIfHeld("executions in " + shard.name(), () -> client.peek(shard, JournalQueries.COUNTS, true)
                     .map(counts -> find(shard, withoutRejections(shard, counts.counts()), findings.wantsCauses())));
-            findings.addIfHeld("cuts in " + shard.name(), () -> client.peek(shard, JournalQueries.CUTS, true)
-                    .map(cuts -> HeapKeeper.cuts(client.node(), cuts.times(), "muster.shard.max-bytes")));
             findings.addIfHeld("losses in " + shard.name(), () -> client.peek(shard, JournalQueries.LOSSES, true)
                     .map(losses -> losses.rows().entrySet().stream()
                             .map(row -> problem(row.getKey(), row.getValue()))

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.sharding.internal.Expiring;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -21,6 +22,7 @@ final class ClosedSizes {
     private final TreeMap<Long, Sum> young = new TreeMap<>();
 
     private final Map<String, Sum> failures = new HashMap<>();
+    private final Map<String, Sum> oldByType = new HashMap<>();
     private long firstYoungSecond;
     private long journalBytes;
     private final Sum oldFailures = new Sum();
@@ -44,16 +46,13 @@ final class ClosedSizes {
         long index = entry.indexBytes();
         all.add(sign * index, sign * entry.size());
         if (entry.lane().rank() == Terms.Rank.FAILURE) {
-            Sum ofType = failures.computeIfAbsent(entry.key().type(), type -> new Sum());
-            ofType.add(sign * index, sign * entry.size());
-            if (ofType.index == 0) {
-                failures.remove(entry.key().type());
-            }
+            count(failures, entry, sign);
             return;
         }
         long freed = index - (entry.lane().rank() == Terms.Rank.UNKEYED ? 0 : Receipts.BYTES);
         if (entry.lane().rank() == Terms.Rank.OLD_FAILURE) {
             freed = Objects.requireNonNull(entry.lane().terms()).keyWindow() > Terms.DEFAULT_MILLIS ? freed : index;
+            count(oldByType, entry, sign);
             oldFailures.add(sign * freed, sign * entry.size());
             evictable.add(sign * freed, sign * entry.size());
             return;
@@ -69,6 +68,19 @@ final class ClosedSizes {
                 young.pollFirstEntry();
             }
         }
+    }
+
+    private static void count(Map<String, Sum> byType, ClosedEntry entry, long sign) {
+        Sum ofType = byType.computeIfAbsent(entry.key().type(), type -> new Sum());
+        ofType.add(sign * entry.indexBytes(), sign * entry.size());
+        if (ofType.index == 0) {
+            byType.remove(entry.key().type());
+        }
+    }
+
+    /** Returns roughly the bytes of the executions that have not failed. */
+    long completed() {
+        return evictable.weight(0) - oldFailures.weight(0);
     }
 
     long bodyBytes() {
@@ -101,12 +113,16 @@ final class ClosedSizes {
     /**
      * Returns, by type, the bytes of failed executions that count against the shard's limit. The allowance is applied
      * to these first, because they cannot be evicted.
+     *
+     * @param withOld whether those of the rank {@code OLD_FAILURE} count too
      */
-    Map<String, Long> failures(long allowance) {
-        long bodies = all.body - evictable.body;
+    Map<String, Long> failures(long allowance, boolean withOld) {
+        long bodies = all.body - evictable.body + (withOld ? oldFailures.body : 0);
         double counted = bodies <= allowance ? 0 : (double) (bodies - allowance) / bodies;
         Map<String, Long> byType = new HashMap<>();
-        failures.forEach((type, sum) -> byType.put(type, sum.index + (long) (sum.body * counted)));
+        for (Map<String, Sum> sums : withOld ? List.of(failures, oldByType) : List.of(failures)) {
+            sums.forEach((type, sum) -> byType.merge(type, sum.index + (long) (sum.body * counted), Long::sum));
+        }
         return byType;
     }
 

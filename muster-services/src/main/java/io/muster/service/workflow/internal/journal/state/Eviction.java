@@ -13,11 +13,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides what a shard keeps of its closed executions. A full shard first drops journals, then evicts the executions
- * with generated keys, and then shrinks the others to receipts. Children that their parents gave up come next. Failed
- * executions stay for their retention, which is extended if it is the default. During that extension they are evicted
- * last, unless they take more than a quarter of the bytes of all closed executions. From command level 8 on, the
- * first three steps take all executions with the default retention before any other.
+ * Decides what a shard keeps of its closed executions. A full shard evicts only completed ones with the default
+ * retention. It first drops journals, then the executions with generated keys, and then shrinks the others to receipts.
+ *
+ * <p>Below command level 9, it goes on with the other retentions, then with children that their parents gave up, and
+ * last with failures that have outlasted the default retention. Those come first if they take over a quarter of the
+ * bytes of all closed executions. Below level 8, the retention does not affect the order.
  */
 final class Eviction implements FinishedWork {
     /** How long a result is protected from eviction, for the callers that wait for it. */
@@ -41,7 +42,7 @@ final class Eviction implements FinishedWork {
     @Override
     public ShardUsage usage(long limit, long used, long now, boolean keepsResults) {
         long allowance = tables.allowance.value();
-        Map<String, Long> failures = closed.sizes.failures(allowance);
+        Map<String, Long> failures = closed.sizes.failures(allowance, keepsRetentions());
         List<ShardUsage.Holder> holders = new ArrayList<>();
         tables.receipts.weigh((type, bytes) -> {
             Long failed = failures.remove(type);
@@ -49,16 +50,21 @@ final class Eviction implements FinishedWork {
         });
         failures.forEach((type, bytes) -> holders.add(new ShardUsage.Holder(type, bytes, 0)));
         holders.sort(LARGEST);
-        long journals = closed.sizes.journals(allowance);
+        long journals = keepsRetentions() ? spare(now, true) : closed.sizes.journals(allowance);
+        long evictable = keepsRetentions() ? spare(now, false) : closed.sizes.evictable(allowance, now);
         return new ShardUsage(
                 limit,
                 used,
                 closed.weight() + tables.receipts.weight(),
-                keepsResults ? journals : closed.sizes.evictable(allowance, now),
+                keepsResults ? journals : evictable,
                 journals,
                 tables.receipts.size() > 0 || tables.evictedUntil.value() > now,
                 holders,
                 0);
+    }
+
+    private boolean keepsRetentions() {
+        return shardLevel.getAsInt() >= Levels.KEPT_RETENTIONS;
     }
 
     /** Returns the receipts, the failures, and the results that may not be evicted yet. */
@@ -70,14 +76,22 @@ final class Eviction implements FinishedWork {
                 new Expiring(
                         usage.finished() - usage.evictable() - usage.protectedBytes(),
                         false,
-                        () -> keepsResults ? expiries(false) : closed.sizes.aging(now, closed.bodiesCount())));
+                        () -> keepsResults
+                                        || (keepsRetentions() && 2 * closed.spare.weight(0) < closed.sizes.completed())
+                                ? expiries(false)
+                                : (keepsRetentions() ? closed.spare : closed.sizes).aging(now, closed.bodiesCount())));
     }
 
     private Stream<Expiring.Step> expiries(boolean failures) {
-        return closed.byExpiry(lane -> (lane.rank() == Terms.Rank.FAILURE) == failures)
-                .map(entry -> new Expiring.Step(
-                        entry.expires(),
-                        entry.indexBytes() + (!closed.bodiesCount() ? 0 : failures ? entry.size() : entry.slimSize())));
+        boolean keeps = keepsRetentions();
+        return closed.byExpiry(lane -> failures
+                        == (lane.rank() == Terms.Rank.FAILURE || (keeps && lane.rank() == Terms.Rank.OLD_FAILURE)))
+                .map(entry -> {
+                    boolean whole = failures || (keeps && !entry.lane().isSpare());
+                    return new Expiring.Step(
+                            keeps ? entry.lastExpiry() : entry.expires(),
+                            entry.indexBytes() + (!closed.bodiesCount() ? 0 : whole ? entry.size() : entry.slimSize()));
+                });
     }
 
     @Override
@@ -98,6 +112,9 @@ final class Eviction implements FinishedWork {
 
     @Override
     public boolean evict(long now, boolean keepsResults) {
+        if (keepsRetentions()) {
+            return evictSpare(now, keepsResults);
+        }
         boolean spareFirst = shardLevel.getAsInt() >= Levels.ONE_BUDGET;
         return (spareFirst
                         && (closed.sizes.oldFailuresAbound()
@@ -125,7 +142,7 @@ final class Eviction implements FinishedWork {
         }
         JournalTables.Copy copy = closed.copy(entry);
         Terms terms = Terms.of(entry.key(), copy.execution(), false);
-        closed.replace(entry, terms.rank() == entry.lane().rank() ? copy.slim() : copy, terms);
+        closed.replace(entry, terms.rank() == entry.lane().rank() && !isKept(terms) ? copy.slim() : copy, terms);
         return true;
     }
 
@@ -133,6 +150,10 @@ final class Eviction implements FinishedWork {
     private static Terms terms(ClosedEntry entry, Execution run) {
         Terms known = entry.lane().terms();
         return known != null ? known : Terms.of(entry.key(), run, false);
+    }
+
+    private boolean isKept(Terms terms) {
+        return keepsRetentions() && terms.retention() != Terms.DEFAULT_MILLIS;
     }
 
     private void noteCut(ClosedEntry entry, long now) {
@@ -153,7 +174,7 @@ final class Eviction implements FinishedWork {
         if (entry.lane().terms() == null) {
             JournalTables.Copy copy = closed.copy(entry);
             Terms terms = terms(entry, copy.execution());
-            if (terms.rank() != rank || copy.execution().updated() + RESULT_MILLIS > now) {
+            if (terms.rank() != rank || isKept(terms) || copy.execution().updated() + RESULT_MILLIS > now) {
                 closed.replace(entry, copy, terms);
                 return true;
             }

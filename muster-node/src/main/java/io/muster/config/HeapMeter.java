@@ -1,0 +1,19 @@
+package io.muster.config;
+
+/** Measures the heap of a node's process. All sizes are in bytes. This interface is thread-safe. */
+public interface HeapMeter {
+    /** Returns the size that the heap can reach. */
+    long max();
+
+    /** Returns what is in use now, including all garbage. */
+    long used();
+
+    /** Returns a number that changes with each garbage collection. */
+    long collections();
+
+    /** Returns what the last collection has left. That includes the garbage which it did not look at. */
+    long retained();
+
+    /** Runs a full garbage collection, and waits for its end. It may stop all threads. */
+    void collect();
+}

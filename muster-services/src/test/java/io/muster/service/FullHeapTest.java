@@ -1,0 +1,234 @@
+package io.muster.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.ApplyContext;
+import io.muster.OverloadedException;
+import io.muster.WriteOptions;
+import io.muster.apply.WorkSource;
+import io.muster.config.HeapBudget;
+import io.muster.spi.CommandHandler;
+import io.muster.testing.SimNodes;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A bean that fills simulated heaps of 100 MiB, of which the runtime takes 30. */
+class FullHeapTest {
+    private static final int MIB = 1 << 20;
+    private static final WriteOptions OPTIONS = WriteOptions.of(Duration.ofSeconds(20));
+
+    private static final byte ADD = 1;
+    private static final byte REPLACE = 2;
+    private static final byte DELETE = 3;
+    private static final byte TOMBSTONE = 4;
+
+    private final Map<String, Store> stores = new HashMap<>();
+    private final Map<String, Long> application = new HashMap<>();
+    private final Map<String, Map<String, String>> properties = new HashMap<>();
+    private SimNodes sim;
+
+    /** Holds as many bytes as its additions had. A deletion frees one MiB. */
+    private static final class Store implements CommandHandler, WorkSource {
+        long bytes;
+
+        @Override
+        public byte[] apply(byte[] command, ApplyContext context) {
+            bytes += command[0] == ADD ? command.length : command[0] == REPLACE ? 0 : -Math.min(bytes, MIB);
+            return new byte[0];
+        }
+
+        @Override
+        public Set<Integer> commands() {
+            return Set.of(1, 2, 3, 4);
+        }
+
+        @Override
+        public int number(byte[] command) {
+            return command[0];
+        }
+
+        @Override
+        public boolean startsWork(byte[] command) {
+            return false;
+        }
+
+        @Override
+        public boolean storesNothing(byte[] command) {
+            return command[0] == DELETE;
+        }
+
+        @Override
+        public long digest() {
+            return bytes;
+        }
+
+        @Override
+        public String unsavable() {
+            return null;
+        }
+
+        @Override
+        public void save(OutputStream out) throws IOException {
+            new DataOutputStream(out).writeLong(bytes);
+            out.write(new byte[(int) Math.min(bytes, 3 * MIB)]);
+        }
+
+        @Override
+        public void load(InputStream in) throws IOException {
+            bytes = new DataInputStream(in).readLong();
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
+    private void start(int nodes) {
+        sim = SimNodes.builder(1)
+                .nodes(nodes)
+                .property("muster.limits.heap", "100MiB")
+                .properties(id -> properties.getOrDefault(id, Map.of()))
+                .groups(id -> {
+                    stores.put(id, new Store());
+                    return Map.of("default", stores.get(id));
+                })
+                .start();
+        sim.ids().forEach(id -> sim.holdHeap(id, () -> stores.get(id).bytes + application.getOrDefault(id, 0L)));
+        sim.runFor(Duration.ofSeconds(3));
+    }
+
+    @AfterEach
+    void close() {
+        sim.close();
+    }
+
+    private void write(byte kind, int size, String key) {
+        byte[] command = new byte[size];
+        Arrays.fill(command, kind);
+        var unused = sim.node("n1").group("default").call(command, OPTIONS.withIdempotencyKey(key));
+    }
+
+    private void add(int mebibytes) {
+        for (int i = 0; i < 8 * mebibytes; i++) {
+            write(ADD, MIB / 8, null);
+            sim.runFor(Duration.ofMillis(5));
+        }
+    }
+
+    /** Lets the application hold so much that the heaps have a percentage in use. */
+    private void reach(int percent) {
+        long rest = (percent - 30L) * MIB - stores.get("n1").bytes;
+        sim.ids().forEach(id -> application.put(id, rest));
+        sim.runFor(Duration.ofSeconds(40));
+    }
+
+    private void assertRefusedAtTheMark() {
+        OverloadedException refusal = assertThrows(OverloadedException.class, () -> add(20));
+        assertTrue(refusal.limit().contains(HeapBudget.FULL_PHRASE), refusal.limit());
+        long percent = 30 + (stores.get("n1").bytes + application.getOrDefault("n1", 0L)) / MIB;
+        assertTrue(percent >= 79 && percent <= 86, percent + " %");
+    }
+
+    private void fill() {
+        add(5);
+        reach(68);
+        assertRefusedAtTheMark();
+    }
+
+    @Test
+    void aGrowingBeanIsRefusedAndResumesAfterDeletions() {
+        start(3);
+        fill();
+        write(ADD, 1000, null);
+        IntStream.range(0, 10).forEach(i -> write(DELETE, 5000, "delete-" + i));
+        sim.runFor(Duration.ofSeconds(3));
+        add(2);
+    }
+
+    @Test
+    void aRepetitionPassesInAFullHeap() {
+        start(3);
+        write(ADD, 5000, "first");
+        fill();
+        long before = stores.get("n1").bytes;
+        write(ADD, 5000, "first");
+        assertThrows(OverloadedException.class, () -> write(ADD, 5000, "second"));
+        assertEquals(before, stores.get("n1").bytes);
+    }
+
+    @Test
+    void aCriticalHeapLimitsEachSmallWriteByItself() {
+        start(3);
+        add(5);
+        reach(92);
+        assertThrows(OverloadedException.class, () -> IntStream.range(0, 1000).forEach(i -> write(ADD, 100, null)));
+        write(TOMBSTONE, 100, "delete");
+        sim.runFor(Duration.ofSeconds(1));
+        write(ADD, 100, null);
+    }
+
+    @Test
+    void onlyDeletionsPassBeyondTheReserve() {
+        start(1);
+        add(8);
+        reach(99);
+        assertThrows(OverloadedException.class, () -> write(ADD, 100, null));
+        write(DELETE, 5000, null);
+        write(DELETE, 5000, "delete");
+    }
+
+    @Test
+    void replacementsAreNeverRefused() {
+        start(3);
+        add(5);
+        reach(60);
+        IntStream.range(0, 600).forEach(i -> write(REPLACE, MIB / 8, null));
+        assertTrue(sim.node("n1").metrics().get("muster_heap_used_bytes") < 62L * MIB);
+    }
+
+    @Test
+    void aLeakOnOneMemberRefusesNothing() {
+        start(3);
+        add(5);
+        application.put(sim.leader("default"), 60L * MIB);
+        sim.runFor(Duration.ofSeconds(5));
+        add(3);
+    }
+
+    @Test
+    void littleDataIsNeverRefusedAndForcesNoCollection() {
+        start(1);
+        reach(96);
+        add(1);
+        assertEquals(0, sim.node("n1").metrics().get("muster_heap_measurements"));
+    }
+
+    @Test
+    void aWitnessDoesNotCount() {
+        properties.put("n3", Map.of("muster.role", "witness", "muster.limits.heap", "16MiB"));
+        start(3);
+        fill();
+    }
+
+    @Test
+    void aMemberThatIsDownOrBehindDoesNotCount() {
+        start(3);
+        add(5);
+        String follower = sim.leader("default").equals("n3") ? "n2" : "n3";
+        sim.partition(follower);
+        sim.runFor(Duration.ofSeconds(10));
+        reach(68);
+        application.remove(follower);
+        assertRefusedAtTheMark();
+    }
+}
