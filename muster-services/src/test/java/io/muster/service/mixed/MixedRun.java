@@ -111,6 +111,7 @@ final class MixedRun {
                     case MovedJobWorkload first -> "theLastMoveOfAJobCounts";
                     case ReceiptWorkload first -> "oldResultsShrink";
                     case RequestKeyWorkload first -> "keyedRequestsTakeEffectOnce";
+                    case SwingingHeapWorkload first -> "swingingHeapsLoseNothing";
                     case HeapWorkload first -> "differentHeapsStayEqual";
                     default -> "allServicesKeepTheirPromises";
                 };

@@ -119,6 +119,19 @@ class MixedRunTest {
 
     @Test
     @Tag("deep")
+    void swingingHeapsLoseNothingUnderFaults() {
+        Tally tally = new Tally();
+        for (long seed : SeedRange.of(2, 6).toArray()) {
+            MixedRun.run(
+                    seed, List.of(new SwingingHeapWorkload(tally), new CollectionWorkload(Keys.SENT, tally)), tally);
+        }
+        assertTrue(
+                !SEEDS.fixed() || tally.missing().stream().noneMatch(outcome -> outcome.startsWith("swinging")),
+                tally.missing().toString());
+    }
+
+    @Test
+    @Tag("deep")
     void oldResultsShrinkUnderFaults() {
         Tally tally = new Tally();
         for (long seed : SeedRange.of(2, 8).toArray()) {
