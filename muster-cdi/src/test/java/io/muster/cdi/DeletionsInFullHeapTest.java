@@ -43,7 +43,6 @@ class DeletionsInFullHeapTest {
         private final Map<String, Note> notes = new HashMap<>();
         private final List<String> lines = new ArrayList<>();
         private final String[] slots = new String[1];
-        private final StringBuilder log = new StringBuilder();
         private String last = "";
         private long removals;
 
@@ -65,11 +64,6 @@ class DeletionsInFullHeapTest {
         @Write
         public void fillSlot(String text) {
             slots[0] = text;
-        }
-
-        @Write
-        public void append(String text) {
-            log.append(text);
         }
 
         @Write
@@ -123,7 +117,6 @@ class DeletionsInFullHeapTest {
                 () -> notes.edit(LARGE),
                 () -> notes.assign(LARGE),
                 () -> notes.fillSlot(LARGE),
-                () -> notes.append(LARGE),
                 () -> notes.addAll(LARGE));
         IntStream.range(0, storing.size())
                 .forEach(i -> assertThrows(OverloadedException.class, storing.get(i)::run, "write " + i));

@@ -88,18 +88,20 @@ class FullShardJobsTest {
         int add(String item);
     }
 
+    private JobOptions jobs = JobOptions.DEFAULT;
+
     private void open(String whenFull) {
         open("muster.workflow.when-full", whenFull);
     }
 
     private void open(String key, String value) {
         Map<String, String> properties = Map.of("muster.shards", "1", "muster.shard.max-bytes", "64KiB", key, value);
-        cluster = new ServiceCluster(1, properties, FullShardJobsTest::deploy, Service.WORKFLOWS, Service.ENTITIES);
+        cluster = new ServiceCluster(1, properties, this::deploy, Service.WORKFLOWS, Service.ENTITIES);
         pass(Duration.ofSeconds(4));
     }
 
-    private static void deploy(Services services) {
-        services.jobs().register(new Mailer(), "send", JobOptions.DEFAULT.withRetention(HOUR), HOUR.multipliedBy(3));
+    private void deploy(Services services) {
+        services.jobs().register(new Mailer(), "send", jobs, HOUR.multipliedBy(3));
         var registry = services.workflowRegistry();
         registry.register(Page.class, WorkflowOptions.named("page"), HOUR, Page::new);
         registry.register(Book.class, WorkflowOptions.named("book"), Duration.ofDays(2), Book::new);
@@ -267,6 +269,7 @@ class FullShardJobsTest {
 
     @Test
     void aKeyWindowOutlastsTheRetention() {
+        jobs = jobs.withRetention(HOUR);
         open("evict");
         job().enqueue("k", "a", StartOptions.DEFAULT);
         pass(Duration.ZERO);
@@ -282,7 +285,7 @@ class FullShardJobsTest {
     @Test
     void aLongWindowNeedsNoMemberThatIsLate() {
         cluster = new ServiceCluster(
-                1, Map.of("muster.shards", "1"), FullShardJobsTest::deploy, Service.WORKFLOWS, Service.ENTITIES);
+                1, Map.of("muster.shards", "1"), this::deploy, Service.WORKFLOWS, Service.ENTITIES);
         cluster.sim().crash("n3");
         pass(Duration.ZERO);
 

@@ -35,6 +35,7 @@ final class SwingingHeapWorkload implements Workload {
 
     private final Tally tally;
     private final List<String> jobs = new ArrayList<>();
+    private final List<AutoCloseable> consumers = new ArrayList<>();
     private boolean swings = true;
 
     SwingingHeapWorkload(Tally tally) {
@@ -55,7 +56,8 @@ final class SwingingHeapWorkload implements Workload {
     public void install(Services services) {
         services.jobs().register(new Clerk(), "file", JobOptions.DEFAULT.withRetention(RETENTION));
         if (!services.node().config().client()) {
-            List.of("kept", "spare").forEach(name -> topic(services, name).consume("reader", message -> {}));
+            List.of("kept", "spare")
+                    .forEach(name -> consumers.add(topic(services, name).consume("reader", message -> {})));
         }
     }
 
@@ -114,6 +116,13 @@ final class SwingingHeapWorkload implements Workload {
         assertTrue(topic(services, "kept").status().bytes() >= 40L * PADDING.length());
         if (topic(services, "spare").status().firstOffset() > 0) {
             tally.count("swinging heap: eviction");
+        }
+    }
+
+    @Override
+    public void retire(Services services) throws Exception {
+        for (AutoCloseable consumer : consumers) {
+            consumer.close();
         }
     }
 

@@ -140,6 +140,29 @@ class TopicStateTest {
         assertEquals(0, tables.status(TOPIC, TYPE).firstOffset());
     }
 
+    private TopicReply.Kind publishBesideARetention(int level) {
+        tables.all.reach(level);
+        apply(new TopicCommand.Join(TOPIC, TYPE, "mailer"));
+        apply(new TopicCommand.Retain(TOPIC, TYPE, new Retention(Duration.ofDays(365), ROOM, Retention.Policy.REFUSE)));
+        Bytes half = Bytes.of(new byte[(int) ROOM / 2]);
+        apply(new TopicCommand.Publish(TOPIC, TYPE, List.of(half), ROOM));
+        apply(new TopicCommand.Commit(TOPIC, "mailer", 0, 1));
+        return state.apply(new TopicCommand.Publish("other", TYPE, List.of(half), ROOM), LogEntry.at(0))
+                .kind();
+    }
+
+    @Test
+    void entriesOfLevel8StillCutARetention() {
+        assertEquals(TopicReply.Kind.DONE, publishBesideARetention(8));
+        assertEquals(1, tables.status(TOPIC, TYPE).firstOffset());
+    }
+
+    @Test
+    void entriesOfLevel9CutNoRetention() {
+        assertEquals(TopicReply.Kind.FULL, publishBesideARetention(9));
+        assertEquals(0, tables.status(TOPIC, TYPE).firstOffset());
+    }
+
     @Test
     void entriesBelowLevel8StillEmptyTheOtherTopics() {
         assertEquals(0, handledAfterAnotherTopicFillsTheLimit(6));

@@ -313,7 +313,7 @@ class OrdinaryCodeTest extends JournalFixture {
             }
             return work.a(seen + " " + wf.receive("ok", Approve.class).by()) + wf.receive("go", String.class);
         });
-        assertEquals(3 * 8, metric("muster_shard_level"));
+        assertEquals(3 * 9, metric("muster_shard_level"));
         old.signal("go", "!");
         assertEquals("failed bob!", old.join(LIMIT));
         var parked = workflows.handle(Scripted.class, "parked");

@@ -22,7 +22,7 @@ class RandomValuesOfRunsTest extends JournalFixture {
     @Test
     void aRunFromBeforeTheUpgradeKeepsItsValues() throws Exception {
         var run = restored("level6-random", "old", RandomValuesOfRunsTest::drawAndWait);
-        assertEquals(3 * 8, metric("muster_shard_level"));
+        assertEquals(3 * 9, metric("muster_shard_level"));
         run.signal("go", "");
 
         assertEquals(predicted(run.runId(), 0), Long.parseLong(run.join(LIMIT)));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.AppliedShard;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardUsage;
@@ -17,6 +18,7 @@ import io.muster.service.workflow.internal.StoredStart;
 import java.lang.management.ManagementFactory;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class EvictionTest {
@@ -93,6 +95,41 @@ class EvictionTest {
         return tables.losses.all().keySet().stream()
                 .map(loss -> loss.run().key())
                 .toList();
+    }
+
+    private RunKey retained(String name) {
+        RunKey key = new RunKey("report", name);
+        shard.apply(new JournalCommand.Start(key, new Origin.Spec(1, 30 * DAY, INPUT, 0), 7, null), now);
+        return end(key, WorkflowState.COMPLETED);
+    }
+
+    @Test
+    void entriesOfLevel8CutARetentionLast() {
+        open();
+        RunKey first = retained("first");
+        fill(200, UNKEYED);
+        assertTrue(hasJournal(first));
+        for (int i = 0; i < 200; i++, now += 5000) {
+            retained("r" + i);
+        }
+        assertNull(tables.snapshot(first));
+        assertEquals(Set.of("report"), tables.cuts.rows().keySet());
+    }
+
+    @Test
+    void entriesOfLevel9KeepRetentionsAndOldFailures() {
+        open();
+        shard.upgrade(Levels.KEPT_RETENTIONS);
+        RunKey failed = run("broken", "old", 0, WorkflowState.FAILED);
+        now += 2 * DAY;
+        shard.tick(now);
+        RunKey first = retained("first");
+        for (int i = 0; i < 200; i++, now += 5000) {
+            retained("r" + i);
+        }
+        assertTrue(hasJournal(first) && hasJournal(failed));
+        assertEquals(0, usage().evictable());
+        assertTrue(usage().failures() > 0);
     }
 
     /** Only the replica that has applied the end of an execution still has its row without the journal. */
