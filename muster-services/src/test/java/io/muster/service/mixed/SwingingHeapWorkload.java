@@ -129,5 +129,6 @@ final class SwingingHeapWorkload implements Workload {
     @Override
     public void verifyGone(Services services) {
         jobs.forEach(id -> assertEquals(Optional.empty(), state(services, id)));
+        List.of("kept", "spare").forEach(name -> services.topics().delete("swinging-" + name));
     }
 }

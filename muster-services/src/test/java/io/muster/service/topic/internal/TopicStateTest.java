@@ -144,10 +144,10 @@ class TopicStateTest {
         tables.all.reach(level);
         apply(new TopicCommand.Join(TOPIC, TYPE, "mailer"));
         apply(new TopicCommand.Retain(TOPIC, TYPE, new Retention(Duration.ofDays(365), ROOM, Retention.Policy.REFUSE)));
-        Bytes half = Bytes.of(new byte[(int) ROOM / 2]);
-        apply(new TopicCommand.Publish(TOPIC, TYPE, List.of(half), ROOM));
+        Bytes most = Bytes.of(new byte[(int) ROOM / 3 * 2]);
+        apply(new TopicCommand.Publish(TOPIC, TYPE, List.of(most), ROOM));
         apply(new TopicCommand.Commit(TOPIC, "mailer", 0, 1));
-        return state.apply(new TopicCommand.Publish("other", TYPE, List.of(half), ROOM), LogEntry.at(0))
+        return state.apply(new TopicCommand.Publish("other", TYPE, List.of(most), ROOM), LogEntry.at(0))
                 .kind();
     }
 

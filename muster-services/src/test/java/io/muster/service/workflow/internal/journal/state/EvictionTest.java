@@ -112,7 +112,7 @@ class EvictionTest {
         for (int i = 0; i < 200; i++, now += 5000) {
             retained("r" + i);
         }
-        assertNull(tables.snapshot(first));
+        assertTrue(tables.snapshot(first).evicted());
         assertEquals(Set.of("report"), tables.cuts.rows().keySet());
     }
 
