@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.muster.CommandId;
 import io.muster.OverloadedException;
+import io.muster.scope.WriteWait;
 import io.muster.testing.scale.Timeouts;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,6 +33,50 @@ class RefusedWriteTest {
         @Write
         public int add() {
             return ++total;
+        }
+    }
+
+    /** Ends the overload at the second refusal. */
+    private static final class Relief extends WriteWait {
+        private int refusals;
+
+        @Override
+        public void begin() {}
+
+        @Override
+        public boolean pause(String limit, Duration retryAfter) {
+            if (++refusals == 2) {
+                GATE.release();
+            }
+            return true;
+        }
+
+        @Override
+        public boolean isOver() {
+            return false;
+        }
+
+        @Override
+        public void end(boolean succeeded) {}
+    }
+
+    @Test
+    void theWriteOfAcceptedWorkIsSentAgainAndRunsOnce() {
+        Map<String, String> keys = Map.of("muster.limits.queue", "1", "muster.limits.when-full", "refuse");
+        try (Container container = Container.with(keys, Counter.class)) {
+            container.get(Leadership.class).awaitLeader(Timeouts.seconds(30));
+            Counter counter = container.get(Counter.class);
+            CompletionStage<Integer> first = counter.addSlowly();
+            Relief wait = new Relief();
+            wait.attach();
+            try {
+                assertEquals(2, counter.add());
+            } finally {
+                wait.detach();
+                GATE.release(wait.refusals < 2 ? 1 : 0);
+            }
+            assertEquals(1, first.toCompletableFuture().join());
+            assertEquals(3, counter.add());
         }
     }
 

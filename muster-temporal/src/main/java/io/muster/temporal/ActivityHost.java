@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Runs one attempt at an activity. A failure of the application's code is a result. The Temporal activity fails only
@@ -36,7 +37,7 @@ final class ActivityHost implements DynamicActivity {
 
     private static final Duration SEAL_TIMEOUT = Duration.ofSeconds(5);
 
-    /** An attempt that waits longer for a permit goes back to Temporal, whose own timeout is running. */
+    /** An attempt that waits longer for a permit goes back to Temporal, which may find another node. */
     private static final Duration PERMIT_WAIT_MAX = Duration.ofSeconds(30);
 
     private final Host host;
@@ -157,8 +158,12 @@ final class ActivityHost implements DynamicActivity {
             throws InterruptedException {
         ActivityType type = attempt.type;
         Duration timeout = attempt.timeout();
+        long deadline = attempt.overload.deadline(timeout);
         // An SQL step enforces its own timeout, and only its own thread knows whether it has committed.
-        if (beatUntil(done, attempt, context, attempt.sql ? Requests.longestAttempt(type) : timeout)) {
+        Supplier<Duration> left = attempt.sql
+                ? countdown(type.options().timeout().plusMinutes(1))
+                : () -> attempt.overload.left(deadline);
+        if (beatUntil(done, attempt, context, left)) {
             return Waits.result(done);
         }
         if (attempt.sql) {
@@ -167,16 +172,23 @@ final class ActivityHost implements DynamicActivity {
         attempt.giveUp();
         code.interrupt();
         // A result does not count now: the code may answer the interrupt by returning, with its work half done.
-        var unused = beatUntil(done, attempt, context, ActivityPermits.GRACE);
+        var unused = beatUntil(done, attempt, context, countdown(ActivityPermits.GRACE));
         return new SqlSteps.Failed(new TimeoutException("the attempt did not finish within " + timeout));
     }
 
-    private boolean beatUntil(
-            CompletableFuture<?> done, RunningAttempt attempt, ActivityExecutionContext context, Duration limit)
-            throws InterruptedException {
+    private Supplier<Duration> countdown(Duration limit) {
         long deadline = Waits.deadline(host, limit);
-        while (!Waits.done(host, done, Waits.min(HEARTBEAT.dividedBy(2), Waits.left(host, deadline)))) {
-            if (!Waits.left(host, deadline).isPositive()) {
+        return () -> Waits.left(host, deadline);
+    }
+
+    private boolean beatUntil(
+            CompletableFuture<?> done,
+            RunningAttempt attempt,
+            ActivityExecutionContext context,
+            Supplier<Duration> left)
+            throws InterruptedException {
+        while (!Waits.done(host, done, Waits.min(HEARTBEAT.dividedBy(2), left.get()))) {
+            if (!left.get().isPositive()) {
                 return false;
             }
             context.heartbeat(attempt.heartbeat(null));

@@ -45,15 +45,11 @@ final class Requests {
         this.tasks = tasks;
     }
 
-    /** Returns the time after which Temporal repeats an attempt that still sends heartbeats. */
-    static Duration longestAttempt(ActivityType type) {
-        return type.options().timeout().plusMinutes(1);
-    }
-
     void attempt(Step step) {
         ActivityType type = Objects.requireNonNull(step.activity);
         ActivityOptions options = ActivityOptions.newBuilder()
-                .setStartToCloseTimeout(longestAttempt(type))
+                // The node enforces the timeout, because only it knows for how long the attempt's writes have waited.
+                .setStartToCloseTimeout(type.options().timeout().plusDays(365))
                 .setHeartbeatTimeout(SILENCE_MAX)
                 .setRetryOptions(RetryOptions.newBuilder()
                         .setMaximumInterval(SILENCE_MAX)

@@ -3,6 +3,7 @@ package io.muster.temporal;
 import io.muster.Host;
 import io.muster.codec.view.Secrets;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
 import io.muster.service.workflow.internal.Fault;
@@ -24,6 +25,7 @@ final class RunningAttempt implements Attempt.Checkpoints {
     final Stored.Call call;
     final ActivityType type;
     final boolean sql;
+    final OverloadWait overload;
     private final WorkflowCatalog catalog;
     private final Host host;
     private final long begun;
@@ -35,6 +37,7 @@ final class RunningAttempt implements Attempt.Checkpoints {
         this.call = call;
         this.type = type;
         this.sql = type.runsAsSqlStep();
+        this.overload = catalog.monitor().newWait(type, this::givenUp);
         this.catalog = catalog;
         this.host = host;
         this.begun = host.nanoTime();
@@ -90,7 +93,7 @@ final class RunningAttempt implements Attempt.Checkpoints {
                 0,
                 call.workflowKey(),
                 null,
-                new Attempt.Environment(catalog, call.inherited().context(), this));
+                new Attempt.Environment(catalog, call.inherited().context(), this, overload));
     }
 
     Duration timeout() {

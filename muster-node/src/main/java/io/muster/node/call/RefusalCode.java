@@ -18,6 +18,7 @@ import io.muster.raft.Payload;
 import io.muster.wire.Call;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -69,6 +70,9 @@ public enum RefusalCode {
     /** The limit of a write that would miss its deadline. It also shares {@link #KEYS_FULL}. */
     public static final String DEADLINE_PHRASE = "the queue of the writes that can finish within this timeout";
 
+    /** The limit of a standing queue, for callers that do not want to wait. */
+    public static final String STANDING_PHRASE = "the leader's queue of writes (muster.limits.when-full=refuse)";
+
     /** The limit of a {@link #FORWARDED_FULL} refusal, which older nodes take for {@link #OVERLOADED}. */
     public static final String FORWARDED_PHRASE = "the leader's queue of forwarded writes";
 
@@ -80,6 +84,17 @@ public enum RefusalCode {
 
     /** The end of the message of an {@link OverloadedException}, which carries its time to wait. */
     private static final Pattern WAIT = Pattern.compile(" is full, retry in (\\d{1,15}) ms");
+
+    /** The limits that relax when other calls end or the heap has free space. Other limits bound what is stored. */
+    private static final List<String> LOAD_AND_HEAP = List.of(
+            DEADLINE_PHRASE,
+            STANDING_PHRASE,
+            FORWARDED_PHRASE,
+            "muster.limits.queue",
+            "muster.limits.inflight-bytes",
+            "uncommitted bytes",
+            "proposals of the leader",
+            HeapBudget.FULL_PHRASE);
 
     private final int number;
     private final String start;
@@ -139,6 +154,13 @@ public enum RefusalCode {
             return first(code -> message.startsWith(code.start) && message.contains(code.phrase))
                     .orElseThrow();
         });
+    }
+
+    /** Returns whether this node or a leader, of any version, has refused a write for load or for the heap. */
+    public static boolean isLoadOrHeap(MusterException refusal) {
+        // A leader is not ready while it measures the heap.
+        return (refusal instanceof OverloadedException || refusal instanceof NotReadyException)
+                && LOAD_AND_HEAP.stream().anyMatch(refusal.getMessage()::contains);
     }
 
     private static Optional<RefusalCode> first(Predicate<RefusalCode> test) {

@@ -52,6 +52,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -168,7 +169,7 @@ public final class GroupHandle implements Group, RefusedIds {
     @Override
     public CommandResult call(byte[] command, WriteOptions options) {
         LockedSection.forbid("a write");
-        return await(write(command, options, Entry.FOREIGN_WAITING), options.timeout());
+        return await(options, each -> write(command, each, Entry.FOREIGN_WAITING));
     }
 
     /**
@@ -371,8 +372,12 @@ public final class GroupHandle implements Group, RefusedIds {
     @SuppressWarnings("TypeParameterUnusedInFormals") // the result type is known to the caller
     public <R extends @Nullable Object> R write(Object command, Duration timeout) {
         LockedSection.forbid("a write");
-        TypedStateMachine typed = typed();
-        return replies.open(await(write(typed.encode(command), WriteOptions.of(timeout), Entry.OWN_WAITING), timeout));
+        byte[] bytes = typed().encode(command);
+        return replies.open(await(WriteOptions.of(timeout), each -> write(bytes, each, Entry.OWN_WAITING)));
+    }
+
+    private CommandResult await(WriteOptions options, Function<WriteOptions, Submitted> write) {
+        return WriteResender.send(options, each -> await(write.apply(each), each.timeout()));
     }
 
     private CommandResult await(Submitted call, Duration timeout) {
@@ -443,8 +448,9 @@ public final class GroupHandle implements Group, RefusedIds {
     @Override
     public BulkResult<byte[]> callAll(List<byte[]> commands, WriteOptions options) {
         LockedSection.forbid("a write");
-        Submitted call = bulk(commands, options, Entry.BULK_WAITING).get();
-        return BulkFormat.results(await(call, options.timeout()), commands.size());
+        CommandResult result =
+                await(options, each -> bulk(commands, each, Entry.BULK_WAITING).get());
+        return BulkFormat.results(result, commands.size());
     }
 
     @Override

@@ -23,7 +23,7 @@ final class QueuePace {
     private long progressBefore;
     private long progressSeen;
 
-    /** Records that a write waits or was refused. */
+    /** Records that a write waits. */
     void onPressure(long progress, long now) {
         pressed = true;
         if (!running) {

@@ -12,7 +12,7 @@ import io.muster.node.call.WriteCall;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.EntryKind;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -31,14 +31,15 @@ public final class SessionOpener {
 
     private static final long FOR_EVER = Long.MAX_VALUE / 4;
 
-    private record Held(NodeSession session, long number, long until) {}
+    private record Held(NodeSession session, long number) {}
 
     private final int group;
     private final NodeSessions sessions;
     private final Duration timeout;
     private final LongSupplier committed;
     private final NodeEnvironment environment;
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    // When each id is released, the earliest first.
+    private final LinkedHashMap<Held, Long> held = new LinkedHashMap<>();
 
     /**
      * Creates the component that registers this node's deduplication session with the replicas of one group.
@@ -153,16 +154,17 @@ public final class SessionOpener {
     }
 
     private void hold(NodeSession session, long number, long now) {
-        held.addLast(new Held(session, number, now + HOLD_NANOS));
+        // The minute begins again, because a write that waits repeats its id for longer.
+        held.putLast(new Held(session, number), now + HOLD_NANOS);
         if (held.size() > HELD_MAX) {
-            release(held.removeFirst());
+            release(held.pollFirstEntry().getKey());
         }
     }
 
     public void tick(long now) {
         sessions.takeRefused(call -> hold(call.session(), call.id().sequence(), now));
-        while (!held.isEmpty() && held.peekFirst().until - now <= 0) {
-            release(held.removeFirst());
+        while (!held.isEmpty() && held.firstEntry().getValue() - now <= 0) {
+            release(held.pollFirstEntry().getKey());
         }
         sessions.current().advance();
     }

@@ -19,7 +19,7 @@ import java.util.function.IntSupplier;
  * Lets a leader's writes wait in front of the log, where they delay no read and can still be refused.
  *
  * <p>The log takes what fits into the {@link ApplyWindow} and the {@link StorageWindow}, and all urgent commands. The
- * others wait in order. A write is refused as soon as it is known to miss its deadline.
+ * others wait in order. A write is refused only at its deadline, because the cost of those ahead of it is unknown.
  */
 @ConfinedTo("loop")
 public final class WriteQueue {
@@ -66,7 +66,7 @@ public final class WriteQueue {
         if (now != updatedAt) {
             update(now);
         }
-        return waiting.isEmpty() && pace.nanos() == 0 && !isLogFull(now);
+        return waiting.isEmpty() && !isLogFull(now);
     }
 
     private void update(long now) {
@@ -93,20 +93,20 @@ public final class WriteQueue {
 
     /** Lets a write proceed, wait or fail, and returns whether it waits. */
     public boolean add(QueuedWrite write, long now) {
-        Waiting next = new Waiting(write, now);
-        long finish = now + (applying.openEntries() + waiting.size() + 1) * pace.nanos();
         if (isUrgent(write.envelope())) {
             write.proceed().accept(now);
-        } else if (pace.nanos() > 0 && write.deadline() - finish < 2 * next.margin()) {
-            refuse(write, RefusalCode.DEADLINE_PHRASE, now);
         } else if (!node.config().limits().waits() && waiting.size() * pace.nanos() > SHORT_WAIT_NANOS) {
-            refuse(write, "the leader's queue of writes (muster.limits.when-full=refuse)", now);
+            refuse(write, RefusalCode.STANDING_PHRASE, waiting.getFirst().since, now);
         } else if (write.id() == null && hasNoRoomForForwarded()) {
-            refuse(write, RefusalCode.FORWARDED_PHRASE + " (twice muster.limits.inflight-bytes)", now);
+            refuse(
+                    write,
+                    RefusalCode.FORWARDED_PHRASE + " (twice muster.limits.inflight-bytes)",
+                    waiting.getFirst().since,
+                    now);
         } else if (waiting.isEmpty() && !isLogFull(now)) {
             write.proceed().accept(now);
         } else {
-            waiting.add(next);
+            waiting.add(new Waiting(write, now));
             forwardedBytes += write.forwardedBytes();
             return true;
         }
@@ -152,7 +152,7 @@ public final class WriteQueue {
             Waiting next = waiting.remove();
             forwardedBytes -= next.write.forwardedBytes();
             if (isLate(next, now)) {
-                refuse(next.write, RefusalCode.DEADLINE_PHRASE, now);
+                refuse(next.write, RefusalCode.DEADLINE_PHRASE, next.since, now);
             } else {
                 next.write.proceed().accept(now);
             }
@@ -175,12 +175,19 @@ public final class WriteQueue {
         }
     }
 
-    /** Returns whether a write would miss its deadline even if it entered the log now. */
+    /**
+     * Returns whether a write has too little time left to pass the log, where it could no longer be refused. A standing
+     * queue lets every write proceed at its last moment, so the margin is then larger.
+     */
     private boolean isLate(Waiting each, long now) {
-        long needed = pace.nanos() > 0
-                ? (applying.openEntries() + 1) * pace.nanos()
-                : Math.min(applying.openNanos(), ApplyWindow.WORK_NANOS);
-        return each.write.deadline() - now <= needed + each.margin();
+        long left = each.write.deadline() - now;
+        if (pace.nanos() == 0) {
+            return left <= Math.min(applying.openNanos(), ApplyWindow.WORK_NANOS) + each.margin();
+        }
+        // The pace may be that of slower writes than the open ones, which the windows bound.
+        long ahead =
+                Math.min(applying.openEntries() * pace.nanos(), 2 * (ApplyWindow.WORK_NANOS + storing.commitNanos()));
+        return left <= ahead + pace.nanos() + each.margin() * 3 / 2;
     }
 
     /** Refuses the writes whose time has run out, and publishes the state of the queue. */
@@ -191,9 +198,9 @@ public final class WriteQueue {
         update(now);
         for (int left = waiting.size(); left > 0; left--) {
             Waiting next = waiting.remove();
-            if (next.write.deadline() - now <= next.margin()) {
+            if (isLate(next, now)) {
                 forwardedBytes -= next.write.forwardedBytes();
-                refuse(next.write, RefusalCode.DEADLINE_PHRASE, now);
+                refuse(next.write, RefusalCode.DEADLINE_PHRASE, next.since, now);
             } else {
                 waiting.add(next);
             }
@@ -203,13 +210,12 @@ public final class WriteQueue {
         reported = !waiting.isEmpty() || pace.isRunning();
     }
 
-    private void refuse(QueuedWrite write, String limit, long now) {
+    /** Refuses a write, whose caller should stay away for as long as writes have waited since {@code since}. */
+    private void refuse(QueuedWrite write, String limit, long since, long now) {
         refused = true;
-        pace.onPressure(applying.applied(), now);
         node.metrics().overloadRefused();
-        // By then the group has done the work that it has now.
-        long drained = Math.max(RETRY_NANOS_MIN, (applying.openEntries() + waiting.size()) * pace.nanos());
-        write.refuse().accept(new OverloadedException(limit, Duration.ofNanos(drained), write.id()), now);
+        Duration retryAfter = Duration.ofNanos(Math.max(RETRY_NANOS_MIN, now - since));
+        write.refuse().accept(new OverloadedException(limit, retryAfter, write.id()), now);
     }
 
     public boolean hasWaiting() {

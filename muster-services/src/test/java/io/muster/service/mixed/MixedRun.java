@@ -109,6 +109,7 @@ final class MixedRun {
                     case BlockedWorkload first -> "blockedWorkIsListed";
                     case ChainWorkload first -> "chainsOfWorkFinish";
                     case MovedJobWorkload first -> "theLastMoveOfAJobCounts";
+                    case OverloadWorkload first -> "overloadFailsNoJob";
                     case ReceiptWorkload first -> "oldResultsShrink";
                     case RequestKeyWorkload first -> "keyedRequestsTakeEffectOnce";
                     case SwingingHeapWorkload first -> "swingingHeapsLoseNothing";

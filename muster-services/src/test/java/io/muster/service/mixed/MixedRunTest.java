@@ -159,6 +159,22 @@ class MixedRunTest {
 
     @Test
     @Tag("deep")
+    void overloadFailsNoJobUnderFaults() {
+        Tally tally = new Tally();
+        for (long seed : SeedRange.of(2, 8).toArray()) {
+            MixedRun.run(
+                    seed,
+                    List.of(
+                            new OverloadWorkload(tally),
+                            new TopicWorkload(tally),
+                            new CollectionWorkload(Keys.SENT, tally)),
+                    tally);
+        }
+        assertTrue(!SEEDS.fixed() || tally.missing().stream().noneMatch(outcome -> outcome.startsWith("overload")));
+    }
+
+    @Test
+    @Tag("deep")
     void theLastMoveOfAJobCountsUnderFaults() {
         Tally tally = new Tally();
         for (long seed : SeedRange.of(2, 8).toArray()) {

@@ -61,7 +61,7 @@ class OverloadScenarioTest {
     }
 
     @Test
-    void theGroupAnswersWhatItCanAndRefusesTheRestAtOnce() {
+    void theGroupAnswersWhatItCanAndRefusesTheRestAtTheirDeadline() {
         cluster = new SlowCluster(1, Map.of());
         cluster.overload(4, ofSeconds(2));
         int answered = cluster.answered.size();
@@ -71,8 +71,9 @@ class OverloadScenarioTest {
         assertTrue(cluster.answered.size() - answered >= 72, "of 80: " + (cluster.answered.size() - answered));
         assertTrue(cluster.isReady() && cluster.backlog() <= 8, "backlog " + cluster.backlog());
         List<Failure> later = cluster.refused.subList(refused, cluster.refused.size());
-        assertTrue(later.stream().filter(each -> each.after().toMillis() < 100).count() > 220, later::toString);
+        assertTrue(later.size() > 220, later::toString);
         for (Failure each : later) {
+            assertTrue(each.after().toMillis() > 1_000, each::toString);
             Duration retry = assertInstanceOf(OverloadedException.class, each.cause())
                     .retryAfter()
                     .orElseThrow();
@@ -81,6 +82,27 @@ class OverloadScenarioTest {
         cluster.sim.runFor(ofSeconds(2));
         assertEquals(0, cluster.backlog());
         assertOnlyAnsweredWritesAreApplied();
+    }
+
+    @Test
+    void slowWritesCauseNoRefusalOfTheQuickOnesBehindThem() {
+        cluster = new SlowCluster(16, Map.of());
+        cluster.burst("n1", 120, 50, ofSeconds(9));
+        for (int i = 0; i < 60; i++) {
+            cluster.burst("n" + (1 + i % 3), 15, 0, ofSeconds(9));
+            cluster.sim.runFor(ofMillis(100));
+        }
+        assertOnlyAnsweredWritesAreApplied();
+        assertEquals(List.of(), cluster.refused);
+    }
+
+    @Test
+    void thePaceOfSlowWritesIsNotChargedToEachQuickOneInTheLog() {
+        cluster = new SlowCluster(17, Map.of());
+        cluster.burst("n1", 60, 100, ofSeconds(9));
+        cluster.burst("n1", 2_000, 0, ofSeconds(8));
+        assertOnlyAnsweredWritesAreApplied();
+        assertEquals(List.of(), cluster.refused);
     }
 
     @Test

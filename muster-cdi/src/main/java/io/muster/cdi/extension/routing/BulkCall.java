@@ -5,7 +5,6 @@ import io.muster.CommandResult;
 import io.muster.Group;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
-import io.muster.WriteOptions;
 import io.muster.apply.BulkFormat;
 import io.muster.cdi.Bulk;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
@@ -66,7 +65,7 @@ final class BulkCall implements Bulk.Call {
         BulkResult<byte[]> results;
         try {
             try {
-                results = group.callAll(commit.commands(), commit.options());
+                results = group.callAll(commit.commands(), commit.attempt.blockingOptions(group, commit.forwards()));
             } catch (IdempotencyConflictException e) {
                 results = commit.split(router.replies().awaitFirst(group, commit.attempt, session, e), e);
             }
@@ -83,7 +82,7 @@ final class BulkCall implements Bulk.Call {
 
     private CompletableFuture<BulkResult<@Nullable Object>> submit(Commit commit) {
         try {
-            return group.submitAll(commit.commands(), commit.options())
+            return group.submitAll(commit.commands(), commit.attempt.options(group, commit.forwards()))
                     .exceptionallyCompose(
                             failure -> CallRouter.causeOf(failure) instanceof IdempotencyConflictException e
                                     ? router.replies()
@@ -124,8 +123,8 @@ final class BulkCall implements Bulk.Call {
             return calls.stream().map(call -> call.command).toList();
         }
 
-        WriteOptions options() {
-            return attempt.options(group, calls.stream().allMatch(call -> call.method.forward()));
+        boolean forwards() {
+            return calls.stream().allMatch(call -> call.method.forward());
         }
 
         /** Returns the results of the first call with the key. Another number of writes is still a conflict. */

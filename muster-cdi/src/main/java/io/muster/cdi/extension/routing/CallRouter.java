@@ -205,7 +205,7 @@ public final class CallRouter {
             if (result == null) {
                 byte[] command = encode(call, bean, method, attempt);
                 try {
-                    result = group.call(command, attempt.options(group, method.forward()));
+                    result = group.call(command, attempt.blockingOptions(group, method.forward()));
                 } catch (IdempotencyConflictException e) {
                     result = replies.awaitFirst(group, attempt, caller.session(), e);
                 }

@@ -15,6 +15,7 @@ import io.muster.options.KeyClaim;
 import io.muster.options.OptionScope;
 import io.muster.options.RequestWrites;
 import io.muster.options.UnusedKeys;
+import io.muster.scope.WriteWait;
 import jakarta.interceptor.InvocationContext;
 import java.time.Duration;
 import java.util.Objects;
@@ -113,6 +114,18 @@ public final class WriteInvocation {
      * @throws IllegalStateException if another write has claimed the block's idempotency key and command id
      */
     WriteOptions options(Group group, boolean forward) {
+        return options(group, forward, true);
+    }
+
+    /**
+     * Like {@link #options}, for a call that blocks. If it may wait for long, the node chooses its id: a reserved id
+     * keeps all later results of its session, and expires with it.
+     */
+    WriteOptions blockingOptions(Group group, boolean forward) {
+        return options(group, forward, WriteWait.current() == null);
+    }
+
+    private WriteOptions options(Group group, boolean forward, boolean needsId) {
         if (claim != null && !taken) {
             claim.take(write);
             taken = true;
@@ -120,7 +133,7 @@ public final class WriteInvocation {
         UnusedKeys.countWrite(scope);
         inRequest.accept(Outcome.UNKNOWN);
         CommandId known = id;
-        if (known == null) {
+        if (known == null && needsId) {
             known = group.newCommand();
             id = known;
             source = group instanceof RefusedIds ids ? ids : null;

@@ -14,6 +14,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.stalls.OverloadWait;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Objects;
@@ -294,6 +295,10 @@ record DataAccess(
 
     void admit(long growth) {
         stored.beforeWrite();
+        OverloadWait.forHeap(() -> checkRoom(growth));
+    }
+
+    private void checkRoom(long growth) {
         try {
             space.admit(growth);
         } catch (OverloadedException full) {

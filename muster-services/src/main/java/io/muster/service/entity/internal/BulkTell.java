@@ -10,6 +10,7 @@ import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.stalls.OverloadWait;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,10 +31,12 @@ final class BulkTell {
     private static final int WINDOW_BYTES = 256 << 10;
 
     private final EntityService service;
-    private final Map<Address, CompletableFuture<Inboxes.Receipt>> window = new LinkedHashMap<>();
+    private final Map<Address, Sent> window = new LinkedHashMap<>();
     private final List<String> stored = new ArrayList<>();
     private long bytes;
     private @Nullable MusterException failure;
+
+    private record Sent(StoredTell tell, CompletableFuture<Inboxes.Receipt> receipt) {}
 
     BulkTell(EntityService service) {
         this.service = service;
@@ -53,7 +56,7 @@ final class BulkTell {
                 break;
             }
             try {
-                window.put(tell.to(), tell.submit(service));
+                window.put(tell.to(), new Sent(tell, tell.submit(service)));
                 bytes += Inboxes.MESSAGE_BYTES + tell.arguments().size();
             } catch (MusterException e) {
                 failure = e;
@@ -69,9 +72,10 @@ final class BulkTell {
         return List.copyOf(stored);
     }
 
-    private void awaitWindow() {
+    private void awaitOutcomes() {
         Host host = service.shards().node().host();
-        CompletableFuture<?> all = CompletableFuture.allOf(window.values().toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<?> all = CompletableFuture.allOf(
+                window.values().stream().map(Sent::receipt).toArray(CompletableFuture<?>[]::new));
         try {
             if (!Waits.done(host, all, service.shards().options().timeout().plus(Driver.IDLE))) {
                 throw unknown("some tells have no outcome");
@@ -80,9 +84,14 @@ final class BulkTell {
             Thread.currentThread().interrupt();
             throw unknown("the sender of many tells was interrupted");
         }
-        for (CompletableFuture<Inboxes.Receipt> receipt : window.values()) {
+    }
+
+    private void awaitWindow() {
+        OverloadWait.asWrite(this::awaitOutcomes);
+        for (Sent sent : window.values()) {
             try {
-                stored.add(Waits.result(receipt).id());
+                stored.add(OverloadWait.resultOf(sent.receipt, () -> sent.tell.send(service, null))
+                        .id());
             } catch (MusterException e) {
                 failure = failure == null || e.outcome() == Outcome.UNKNOWN ? e : failure;
             }

@@ -20,6 +20,8 @@ import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.sql.SqlOperation;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.internal.sql.StepOwner;
+import io.muster.service.internal.stalls.OverloadWait;
+import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.sharding.internal.ShardLeader;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationTargetException;
@@ -140,13 +142,19 @@ final class Delivery implements Activation.Job {
     private InboxCommand.Done invoke(Turn turn) throws Exception {
         @Nullable Object[] arguments = decoded;
         decoded = null;
+        OverloadWait overload = leader.newWait(
+                WorkKind.ENTITY_CALL,
+                "entity " + entity.address().type(),
+                () -> leader.read(inboxes -> inboxes.message(message.id()) == null));
         AcceptedWork work = AcceptedWork.begin(null);
+        overload.attach();
         try {
             return withNested(
                     turn.done(method.encodeResult(
                             entity.invoke(method, message.call().arguments(), arguments))),
                     turn);
         } finally {
+            overload.detach();
             work.end();
         }
     }

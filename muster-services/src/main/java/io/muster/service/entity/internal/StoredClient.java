@@ -17,6 +17,7 @@ import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardUsage;
@@ -55,7 +56,8 @@ final class StoredClient {
             Consumer<String> onStored)
             throws Throwable {
         Host host = shards.node().host();
-        long deadline = Waits.deadline(host, timeout);
+        long deadline = Waits.deadline(host, timeout)
+                - OverloadWait.waitedOnThisThread().toNanos();
         String replaced = "";
         while (true) {
             String suffix = replaced;
@@ -63,7 +65,8 @@ final class StoredClient {
             // A nested call can be withdrawn, and its key must then not say that it was applied.
             Inboxes.Receipt receipt = Turn.current() == null ? store.get() : OwnKeys.use(store);
             onStored.accept(receipt.id());
-            Object found = await(shard, enqueue.call().to(), receipt, Waits.left(host, deadline));
+            Duration left = Waits.left(host, deadline).plus(OverloadWait.waitedOnThisThread());
+            Object found = await(shard, enqueue.call().to(), receipt, left);
             if (!withdrawn(found)) {
                 return result(found, receipt, method);
             }
@@ -86,7 +89,7 @@ final class StoredClient {
     Inboxes.Receipt store(
             ShardId shard, InboxCommand.Enqueue enqueue, @Nullable String key, String suffix, Duration timeout) {
         String stored = key == null ? null : scoped(enqueue.call().to(), key + suffix);
-        admit(shard, enqueue, stored);
+        OverloadWait.forHeap(() -> admit(shard, enqueue, stored));
         WriteOptions options = WriteOptions.of(timeout).withIdempotencyKey(stored);
         IdempotencyConflictException conflict = null;
         for (InboxCommand.Enqueue form :
@@ -119,7 +122,7 @@ final class StoredClient {
     /** Stores a tell asynchronously. Unlike a call, a tell has only one stored form, because no reply is kept. */
     CompletableFuture<Inboxes.Receipt> submit(ShardId shard, InboxCommand.Enqueue tell, @Nullable String key) {
         String stored = key == null ? null : scoped(tell.call().to(), key);
-        admit(shard, tell, stored);
+        OverloadWait.forHeap(() -> admit(shard, tell, stored));
         return shards.submit(
                         shard,
                         tell.with(tell.call().with(0, null)),

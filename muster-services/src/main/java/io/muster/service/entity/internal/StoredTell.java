@@ -46,9 +46,9 @@ public record StoredTell(
      * Stores the tell in its shard. Its idempotency key is {@code key}, or {@code idempotencyKey} if {@code key} is
      * null.
      */
-    void send(EntityService service, String idempotencyKey) {
+    Inboxes.Receipt send(EntityService service, @Nullable String idempotencyKey) {
         ShardId shard = shard(service);
-        var unused = service.stored()
+        return service.stored()
                 .store(
                         shard,
                         command(),

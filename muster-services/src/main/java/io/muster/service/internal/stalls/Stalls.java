@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ public final class Stalls implements ProblemSource {
     private final Outcomes outcomes = new Outcomes();
     private final WaitingWork waiting = new WaitingWork();
     private final BudgetForecast budgets = new BudgetForecast();
+    private final HeapGate gate = new HeapGate();
     private volatile @Nullable Started started;
     private volatile List<Stall> ofSources = List.of();
 
@@ -111,6 +113,16 @@ public final class Stalls implements ProblemSource {
     /** Returns a new progress tracker for work that runs on this node. The work is not due yet. */
     public DueWork track(Host host, WorkKind kind, String subject) {
         return new DueWork(due, host, kind, subject);
+    }
+
+    /** Returns the gate that attempts pass before they start. */
+    public HeapGate gate() {
+        return gate;
+    }
+
+    /** Returns the wait for the writes of one attempt. {@code ended} tells whether that attempt should stop. */
+    public OverloadWait newWait(Host host, WorkKind kind, String subject, BooleanSupplier ended) {
+        return new OverloadWait(host, gate, track(host, kind, subject), ended);
     }
 
     /** Returns a new progress tracker for the timers of a group. */

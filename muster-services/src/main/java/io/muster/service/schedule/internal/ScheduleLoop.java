@@ -13,7 +13,9 @@ import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.internal.stalls.Stalls;
+import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.lock.internal.Namespace;
 import io.muster.service.lock.internal.Tenure;
 import io.muster.service.schedule.NextRun;
@@ -291,10 +293,15 @@ final class ScheduleLoop {
             context.announceStop(group);
         }
         registration.runningSince().set(LogClock.timeOfDay(group.host()));
+        // A run waits like accepted work. It gets no reserve, because a schedule never runs out of new work.
+        OverloadWait overload =
+                stalls.newWait(group.host(), WorkKind.SCHEDULE, "schedule " + Namespace.plain(name), tenure::cancelled);
+        overload.attach();
         Throwable failure = context.attempt(() -> {
             registration.task().run(context);
             return null;
         });
+        overload.detach();
         registration.runningSince().set(null);
         current = null;
         if (tenure.aborted()) {

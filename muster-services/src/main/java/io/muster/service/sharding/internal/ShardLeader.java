@@ -9,6 +9,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.internal.stalls.DueWork;
+import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.internal.stalls.Stall;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.internal.stalls.WorkKind;
@@ -17,6 +18,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,11 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     /** Returns a new progress tracker for work that this leader runs. */
     public DueWork track(WorkKind kind, String subject) {
         return stalls.track(node().host(), kind, subject);
+    }
+
+    /** Returns the wait for the writes of one attempt. It ends with this leader, or if {@code ended} says so. */
+    public OverloadWait newWait(WorkKind kind, String subject, BooleanSupplier ended) {
+        return stalls.newWait(node().host(), kind, subject, () -> !active() || ended.getAsBoolean());
     }
 
     /**

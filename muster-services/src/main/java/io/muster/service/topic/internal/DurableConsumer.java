@@ -15,6 +15,8 @@ import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.builds.WaitingWork;
 import io.muster.service.internal.problems.Causes;
 import io.muster.service.internal.stalls.DueWork;
+import io.muster.service.internal.stalls.OverloadWait;
+import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.lock.Held;
 import io.muster.service.topic.MessageHandler;
@@ -47,15 +49,21 @@ final class DurableConsumer<T> {
     private final DueWork progress;
     private Duration retry = RETRY_MIN;
 
+    // Within a batch: the checkpoint, and the position after the last message that was handled since, or -1.
+    private long checkpoint;
+    private long handledTo = -1;
+
     DurableConsumer(DurableView<T> topic, String name, MessageHandler<TopicMessage<T>> handler) {
         this.topic = topic;
         this.name = name;
         this.handler = handler;
         this.group = topic.group();
         this.wakeup = new Wakeup(group.host());
-        this.progress = topic.consumers()
-                .stalls()
-                .track(group.host(), WorkKind.CONSUMER, "consumer " + topic.name() + "/" + name);
+        this.progress = topic.consumers().stalls().track(group.host(), WorkKind.CONSUMER, subject());
+    }
+
+    private String subject() {
+        return "consumer " + topic.name() + "/" + name;
     }
 
     String topic() {
@@ -142,13 +150,33 @@ final class DurableConsumer<T> {
     }
 
     /** Delivers one batch, and returns whether there may be more. */
-    private boolean deliver(Held held, BooleanSupplier interrupted) throws HandlerFailure {
+    private boolean deliver(Held held, BooleanSupplier interrupted) throws HandlerFailure, InterruptedException {
         Page page = topic.query(() -> page(BATCH)).orElse(null);
         if (page == null) {
             group.call(new TopicCommand.Join(topic.name(), topic.type().name(), name))
                     .orThrow();
             return true;
         }
+        if (page.messages().isEmpty()) {
+            return false;
+        }
+        Stalls stalls = topic.consumers().stalls();
+        OverloadWait overload = stalls.newWait(
+                group.host(), WorkKind.CONSUMER, subject(), () -> !held.valid() || interrupted.getAsBoolean());
+        // The handled messages may occupy the heap that the handler waits for.
+        overload.beforePause(this::tryCommit);
+        Runnable leaveGate = stalls.gate().enter(group.node());
+        overload.attach();
+        try {
+            return deliver(page, held, interrupted);
+        } finally {
+            overload.detach();
+            leaveGate.run();
+        }
+    }
+
+    private boolean deliver(Page page, Held held, BooleanSupplier interrupted) throws HandlerFailure {
+        checkpoint = page.wanted();
         long deadline = Waits.deadline(group.host(), BATCH_TIME);
         int handled = 0;
         try {
@@ -163,14 +191,32 @@ final class DurableConsumer<T> {
                     break;
                 }
                 handled++;
+                handledTo = page.first() + handled;
                 retry = RETRY_MIN;
             }
         } finally {
-            if (handled > 0) {
-                group.call(new TopicCommand.Commit(topic.name(), name, page.wanted(), page.first() + handled));
-            }
+            commit();
         }
         return handled > 0;
+    }
+
+    private void commit() {
+        long to = handledTo;
+        if (to >= 0) {
+            // Cleared first, because a refusal of this write leads here again.
+            handledTo = -1;
+            group.call(new TopicCommand.Commit(topic.name(), name, checkpoint, to));
+            checkpoint = to;
+        }
+    }
+
+    private void tryCommit() {
+        long to = handledTo;
+        try {
+            commit();
+        } catch (MusterException e) {
+            handledTo = to;
+        }
     }
 
     private void handle(Page page, int position) throws HandlerFailure {
@@ -189,7 +235,7 @@ final class DurableConsumer<T> {
                         + " trimmed messages of topic '" + topic.name()
                         + "': raise the retention, or use the policy REFUSE";
                 Driver.LOG.log(Level.WARNING, warning);
-                topic.consumers().stalls().listWarning("consumer " + topic.name() + "/" + name, warning);
+                topic.consumers().stalls().listWarning(subject(), warning);
             }
             handler.handle(message);
         } catch (Throwable e) {

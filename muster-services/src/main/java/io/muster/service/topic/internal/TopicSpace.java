@@ -17,11 +17,14 @@ import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.SizeLimit;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.topic.Retention;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,7 +103,10 @@ final class TopicSpace {
         Need need = new Need(publish.topic(), size(publish.values()));
         TopicReply refusal = foreseenRefusal(need);
         if (refusal != null && group.stored(first).isEmpty()) {
-            return refusal;
+            refusal = awaitHeap(refusal, () -> foreseenRefusal(need));
+            if (refusal != null) {
+                return refusal;
+            }
         }
         TopicReply reply = group.call(publish, group.options().withIdempotencyKey(first));
         while (reply.kind() == TopicReply.Kind.FULL) {
@@ -185,6 +191,9 @@ final class TopicSpace {
     TopicReply append(String topic, List<Bytes> values, LongFunction<TopicCommand> command) {
         Need need = new Need(topic, size(values));
         TopicReply refusal = refusal(need);
+        if (refusal != null && !AcceptedWork.consumes(topic)) {
+            refusal = awaitHeap(refusal, () -> refusal(need));
+        }
         if (refusal != null) {
             return refusal;
         }
@@ -194,6 +203,19 @@ final class TopicSpace {
                         && ask(need).reserved()
                 ? group.call(command.apply(withReserve()))
                 : reply;
+    }
+
+    /** Lets accepted work wait while a check finds the heap full, and returns the refusal that remains. */
+    private static @Nullable TopicReply awaitHeap(TopicReply refusal, Supplier<@Nullable TopicReply> check) {
+        if (OverloadWait.current() == null) {
+            return refusal;
+        }
+        try {
+            OverloadWait.forHeap(() -> Optional.ofNullable(check.get()).ifPresent(TopicReply::orThrow));
+            return null;
+        } catch (OverloadedException full) {
+            return TopicReply.refused(TopicReply.Kind.FULL, full.limit());
+        }
     }
 
     private long withReserve() {

@@ -203,8 +203,9 @@ public final class ActivityType implements RecordedArguments.Callee {
         Object value;
         CurrentActivity.set(context);
         AcceptedWork work = AcceptedWork.begin(null);
+        Attempt.Environment environment = context.environment();
+        environment.overload().attach();
         try {
-            Attempt.Environment environment = context.environment();
             value = environment
                     .catalog()
                     .contexts()
@@ -213,6 +214,7 @@ public final class ActivityType implements RecordedArguments.Callee {
                             () -> InternalCallers.<@Nullable Object>run(
                                     () -> body.call(arguments.decode(encoded.array()))));
         } finally {
+            environment.overload().detach();
             work.end();
             CurrentActivity.set(null);
         }

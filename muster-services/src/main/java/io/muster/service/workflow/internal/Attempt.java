@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.workflow.ActivityContext;
 import java.sql.Connection;
 import java.util.Map;
@@ -32,8 +33,10 @@ public record Attempt(
      * @param catalog the code of this node
      * @param context the values of the context carriers
      * @param checkpoints the storage of the step's progress
+     * @param overload the wait of the attempt's writes
      */
-    public record Environment(WorkflowCatalog catalog, Map<String, String> context, Checkpoints checkpoints) {}
+    public record Environment(
+            WorkflowCatalog catalog, Map<String, String> context, Checkpoints checkpoints, OverloadWait overload) {}
 
     /** The progress of one step. Implementations are thread-safe. */
     public interface Checkpoints {

@@ -7,7 +7,9 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.internal.stalls.Stalls;
+import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.internal.throttle.ActivityPermits;
 import io.muster.service.workflow.internal.throttle.BurstThrottle;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +56,7 @@ public final class WorkflowMonitor {
         BurstThrottle throttle = realTime
                 ? new BurstThrottle(node.host(), node.config().get(ServiceKeys.WORKFLOW_BURST_ACTIVITIES), driver::wake)
                 : BurstThrottle.unlimited(node.host());
-        this.permits = new ActivityPermits(node.host(), capacity, throttle);
+        this.permits = new ActivityPermits(node, capacity, throttle, stalls.gate());
         this.watchdog = new CodeWatchdog(node.host(), this::blocked);
         if (node.config().client()) {
             return;
@@ -70,6 +73,11 @@ public final class WorkflowMonitor {
     /** Returns the limiter of the activities that run at once on this node. */
     public ActivityPermits permits() {
         return permits;
+    }
+
+    /** Returns the wait for the writes of an attempt that an external engine runs. */
+    public OverloadWait newWait(ActivityType type, BooleanSupplier ended) {
+        return stalls.newWait(node.host(), WorkKind.STEP, "activity " + type.name(), ended);
     }
 
     Host host() {

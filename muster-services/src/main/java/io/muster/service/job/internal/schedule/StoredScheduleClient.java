@@ -9,6 +9,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.job.JobType;
 import io.muster.service.job.StoredSchedule;
@@ -194,7 +195,7 @@ public final class StoredScheduleClient implements StoredSchedules {
         // Checks for room only for a new schedule or a large growth, so a full shard accepts a small update. Skips the
         // check if the leader runs a version of Muster that does not report the schedule's size.
         if (old == null || (old.bytes() > 0 && growth > CORRECTION_BYTES)) {
-            client.checkRoom(shard, growth);
+            OverloadWait.forHeap(() -> client.checkRoom(shard, growth));
         }
         checkWeekdays(schedule);
         Times times = Times.of(schedule);

@@ -8,6 +8,7 @@ import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardQuery;
@@ -334,7 +335,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             if (room.unread() >= SIGNALS.max()) {
                 throw Refusals.tooManySignals(key.type(), key.key());
             }
-            engine.room().require(shard, value.size() + JournalRoom.ROW_BYTES);
+            OverloadWait.forHeap(() -> engine.room().require(shard, value.size() + JournalRoom.ROW_BYTES));
         }
         return room;
     }

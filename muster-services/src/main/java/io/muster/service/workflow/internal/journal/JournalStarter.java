@@ -13,6 +13,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
@@ -186,7 +187,7 @@ final class JournalStarter {
 
     private WorkflowEngine.Launched startOnce(RunKey key, StoredStart start, WorkflowEngine.Launch launch) {
         ShardId shard = engine.shard(key);
-        checkRoom(start, key.key());
+        OverloadWait.forHeap(() -> checkRoom(start, key.key()));
         String once = launch.idempotencyKey();
         JournalReply reply = engine.call(
                 key,
@@ -200,7 +201,7 @@ final class JournalStarter {
 
     WorkflowEngine.Launched reschedule(RunKey key, StoredStart start, @Nullable String once) {
         ShardId shard = engine.shard(key);
-        checkRoom(start, key.key());
+        OverloadWait.forHeap(() -> checkRoom(start, key.key()));
         JournalReply reply = engine.call(
                 key, shard, command(key, start, true), client.options().withIdempotencyKey(once));
         UUID runId = Objects.requireNonNull(reply.runId());
@@ -228,7 +229,9 @@ final class JournalStarter {
                     .boxed()
                     .toList();
             List<StoredStart> rest = absent.stream().map(starts::get).toList();
-            checkRoom(batches(absent.stream().map(keys::get).toList(), rest), rest);
+            Map<ShardId, ArrayDeque<Batch>> missing =
+                    batches(absent.stream().map(keys::get).toList(), rest);
+            OverloadWait.forHeap(() -> checkRoom(missing, rest));
         }
         List<StartOutcome> outcomes = new ArrayList<>(Collections.nCopies(keys.size(), StartOutcome.CREATED));
         while (!batches.isEmpty()) {
@@ -239,7 +242,8 @@ final class JournalStarter {
             });
             batches.values().removeIf(ArrayDeque::isEmpty);
             replies.forEach((batch, reply) -> {
-                byte[] codes = Objects.requireNonNull(await(reply).outcomes()).array();
+                byte[] codes =
+                        Objects.requireNonNull(await(batch, reply).outcomes()).array();
                 for (int i = 0; i < codes.length; i++) {
                     outcomes.set(batch.positions.get(i), JournalReply.OUTCOMES.get(codes[i]));
                 }
@@ -248,12 +252,15 @@ final class JournalStarter {
         return outcomes;
     }
 
-    private JournalReply await(CompletableFuture<JournalReply> reply) {
+    private JournalReply await(Batch batch, CompletableFuture<JournalReply> reply) {
+        // The write has its own deadline, so the longer timeout of this wait is only a safeguard.
+        OverloadWait.asWrite(() -> Waits.doneUninterruptibly(
+                client.node().host(), reply, client.options().timeout().plusMinutes(1)));
         try {
-            // The write has its own deadline, so the longer timeout of this wait is only a safeguard.
-            if (Waits.doneUninterruptibly(
-                    client.node().host(), reply, client.options().timeout().plusMinutes(1))) {
-                return Waits.result(reply);
+            if (reply.isDone()) {
+                ShardId shard = engine.shard(batch.starts.getFirst().key());
+                return OverloadWait.resultOf(
+                        reply, () -> client.call(shard, new JournalCommand.StartAll(batch.starts), client.options()));
             }
         } catch (MusterException e) {
             throw partlyStarted(e.getMessage());

@@ -1,9 +1,11 @@
 package io.muster.service.workflow.internal.throttle;
 
 import io.muster.Host;
+import io.muster.MusterNode;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.stalls.HeapGate;
 import io.muster.service.internal.stalls.Stall;
 import io.muster.service.internal.stalls.WorkKind;
 import java.time.Duration;
@@ -35,7 +37,9 @@ public final class ActivityPermits {
 
     private static final Duration RESUME_WAIT = Duration.ofSeconds(2);
 
+    private final MusterNode node;
     private final Host host;
+    private final HeapGate gate;
     private final int capacity;
     private final BurstThrottle throttle;
     private final ArrayDeque<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
@@ -46,9 +50,11 @@ public final class ActivityPermits {
     private int abandoned;
 
     /** Creates the given number of permits. */
-    public ActivityPermits(Host host, int capacity, BurstThrottle throttle) {
+    public ActivityPermits(MusterNode node, int capacity, BurstThrottle throttle, HeapGate gate) {
         this.throttle = throttle;
-        this.host = host;
+        this.node = node;
+        this.host = node.host();
+        this.gate = gate;
         this.capacity = capacity;
     }
 
@@ -76,6 +82,7 @@ public final class ActivityPermits {
         /** Whether this counts in {@code used}. Guarded by the enclosing object. */
         private boolean held = true;
 
+        private Runnable leaveGate = () -> {};
         private boolean reportedBlocked;
         /** When the interrupted thread will be abandoned, or null before the interrupt. Only the watchdog uses it. */
         private @Nullable Long abandonAt;
@@ -122,6 +129,7 @@ public final class ActivityPermits {
         @Override
         public void close() {
             Blocking.listen(null);
+            leaveGate.run();
             admission.release();
             synchronized (ActivityPermits.this) {
                 if (attended.remove(this)) {
@@ -163,6 +171,12 @@ public final class ActivityPermits {
         Permit permit = new Permit(holder, admission);
         synchronized (this) {
             attended.add(permit);
+        }
+        try {
+            permit.leaveGate = gate.enter(node);
+        } catch (InterruptedException e) {
+            permit.close();
+            throw e;
         }
         Blocking.listen(permit);
         return permit;

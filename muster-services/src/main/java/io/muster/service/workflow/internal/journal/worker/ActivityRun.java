@@ -14,6 +14,7 @@ import io.muster.service.internal.sql.SqlOperation;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.internal.sql.StepOwner;
 import io.muster.service.internal.stalls.DueWork;
+import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.workflow.WorkflowFailure;
@@ -62,6 +63,7 @@ final class ActivityRun {
     private final Attempt attempt;
     private final Duration limit;
     private final DueWork progress;
+    private final OverloadWait overload;
     private volatile List<String> secrets = List.of();
     private final AtomicBoolean decided = new AtomicBoolean();
     private volatile boolean sql;
@@ -134,10 +136,10 @@ final class ActivityRun {
         this.step = step;
         this.sql = type.options().sql();
         this.limit = type.timeout(step.elapsed());
+        WorkKind kind = sql ? WorkKind.SQL_STEP : FailingSteps.kindOf(step.run());
+        this.overload = worker.leader().newWait(kind, step.key().type(), this::interrupted);
         this.progress = worker.leader()
-                .track(
-                        sql ? WorkKind.SQL_STEP : FailingSteps.kindOf(step.run()),
-                        step.key().type())
+                .track(kind, step.key().type())
                 .sharing(
                         () -> worker.sinceSuccess(step.key().type(), step.type().name()));
         Heartbeats heartbeats = new Heartbeats(worker.leader(), writer, step, this::timing, this::givenUp, progress);
@@ -148,7 +150,7 @@ final class ActivityRun {
                 step.key().key(),
                 null,
                 new Attempt.Environment(
-                        worker.engine().catalog(), step.run().extras().given().context(), heartbeats));
+                        worker.engine().catalog(), step.run().extras().given().context(), heartbeats, overload));
     }
 
     private synchronized boolean givenUp() {
@@ -401,7 +403,7 @@ final class ActivityRun {
         }
         synchronized (this) {
             inCode = decided.get() ? null : Thread.currentThread();
-            deadline = Waits.deadline(host, limit);
+            deadline = overload.deadline(limit);
             begunAt = host.nanoTime();
             return inCode != null;
         }
@@ -427,7 +429,7 @@ final class ActivityRun {
             if (inCode == null) {
                 return limit;
             }
-            Duration left = Waits.left(host, deadline);
+            Duration left = timedOut ? Waits.left(host, deadline) : overload.left(deadline);
             if (left.isPositive()) {
                 return left;
             }

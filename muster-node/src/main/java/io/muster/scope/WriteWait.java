@@ -1,0 +1,39 @@
+package io.muster.scope;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the blocking writes of one thread wait instead of failing, while they are refused for load or for the heap. The
+ * services implement it for the work that they run, which has no caller that could repeat a write.
+ */
+public abstract class WriteWait {
+    private static final ThreadLocal<@Nullable WriteWait> CURRENT = new ThreadLocal<>();
+
+    /** Returns the wait of this thread, or null if its writes fail when they are refused. */
+    public static @Nullable WriteWait current() {
+        return CURRENT.get();
+    }
+
+    /** Applies this wait to the calling thread, until {@link #detach}. */
+    public final void attach() {
+        CURRENT.set(this);
+    }
+
+    /** Lets the writes of the calling thread fail again. */
+    public final void detach() {
+        CURRENT.remove();
+    }
+
+    /** Records that a write begins. Calls may nest, and each needs one {@link #end}. */
+    public abstract void begin();
+
+    /** Waits after a refusal, and returns whether the write is to be sent again. */
+    public abstract boolean pause(String refusal, Duration retryAfter);
+
+    /** Returns whether the work has been interrupted, cancelled or moved, so that no write is sent again. */
+    public abstract boolean isOver();
+
+    /** Records that a write has its outcome. */
+    public abstract void end(boolean succeeded);
+}

@@ -1,0 +1,81 @@
+package io.muster.service.internal.stalls;
+
+import io.muster.Host;
+import io.muster.MusterNode;
+import io.muster.config.HeapBudget;
+import io.muster.service.internal.Waits;
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets only a few attempts start at a time on a node whose heap is nearly exhausted, in the order of their arrival.
+ * They can then finish within the reserve, and free what their work holds. This class is thread-safe.
+ */
+public final class HeapGate {
+    private static final int ATTEMPTS_MAX = 4;
+
+    /** An attempt counts only for this long, because it may wait for one that has not started. */
+    private static final Duration COUNTED = Duration.ofSeconds(5);
+
+    private static final Duration CHECK = Duration.ofMillis(500);
+    private static final Duration DEADLOCK = Duration.ofMinutes(10);
+
+    private final LinkedHashSet<CompletableFuture<Boolean>> waiting = new LinkedHashSet<>();
+    private final Map<CompletableFuture<Boolean>, Long> countedUntil = new IdentityHashMap<>();
+    private @Nullable Long brokenAt;
+
+    /** Waits until an attempt may start, and returns the action that the caller must run when it ends. */
+    public Runnable enter(MusterNode node) throws InterruptedException {
+        if (!HeapBudget.of(node).isCritical()) {
+            return () -> {};
+        }
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        synchronized (this) {
+            waiting.add(turn);
+        }
+        try {
+            do {
+                admit(node);
+            } while (!Waits.done(node.host(), turn, CHECK));
+        } catch (InterruptedException e) {
+            leave(node, turn);
+            throw e;
+        }
+        return () -> leave(node, turn);
+    }
+
+    private synchronized void leave(MusterNode node, CompletableFuture<Boolean> turn) {
+        waiting.remove(turn);
+        countedUntil.remove(turn);
+        admit(node);
+    }
+
+    private synchronized void admit(MusterNode node) {
+        Host host = node.host();
+        countedUntil.values().removeIf(until -> !Waits.left(host, until).isPositive());
+        while (!waiting.isEmpty()
+                && (countedUntil.size() < ATTEMPTS_MAX || !HeapBudget.of(node).isCritical())) {
+            CompletableFuture<Boolean> next = waiting.removeFirst();
+            countedUntil.put(next, Waits.deadline(host, COUNTED));
+            next.complete(true);
+        }
+    }
+
+    /**
+     * Returns whether a write that has waited for the heap since a time must now fail. Its attempt may hold what fills
+     * the heap, or the slot that other work needs to free it. That cannot be known, so one write fails in each period.
+     */
+    synchronized boolean breaksDeadlock(Host host, long since) {
+        long now = host.nanoTime();
+        boolean breaks =
+                now - since >= DEADLOCK.toNanos() && (brokenAt == null || now - brokenAt >= DEADLOCK.toNanos());
+        if (breaks) {
+            brokenAt = now;
+        }
+        return breaks;
+    }
+}
