@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -21,6 +23,9 @@ final class ImportVerb implements Callable<Integer> {
 
     // Each run has new keys, because it decides anew what is missing.
     private final WriteSender writes = new WriteSender();
+
+    /** The size of the entries that the check has found to be missing so far. */
+    private long plannedBytes;
 
     @Parameters(paramLabel = "FILE", description = "From export or rewind; - for standard input.")
     Path file = Path.of("-");
@@ -68,7 +73,10 @@ final class ImportVerb implements Callable<Integer> {
         }
         ImportReport none = new ImportReport();
         ImportReport planned = new ImportReport();
-        lines.forEach(cli.output.share("checking"), (number, body) -> send(number, body, true, none, planned));
+        lines.forEach(
+                cli.output.share("checking"),
+                (number, body) -> plannedBytes += send(number, body, true, none, planned));
+        plannedBytes = 0;
         if (!lines.isFramed() || lines.lacksEntries()) {
             checkShortened(lines, planned);
         }
@@ -111,7 +119,8 @@ final class ImportVerb implements Callable<Integer> {
         }
     }
 
-    private void send(int number, String body, boolean onlyCompares, ImportReport planned, ImportReport report)
+    /** Returns the size of the added entries. */
+    private long send(int number, String body, boolean onlyCompares, ImportReport planned, ImportReport report)
             throws InterruptedException {
         Map<Object, Object> entries = new LinkedHashMap<>();
         Map<?, ?> all = Json.as(Json.parseExactly(body), Map.class);
@@ -122,9 +131,17 @@ final class ImportVerb implements Callable<Integer> {
                 entries.put(line, entry);
             }
         });
+        Operation.Call call = Operation.IMPORT.with(overwrite);
+        if (plannedBytes > 0) {
+            // A node of the previous version reports no size, and would refuse this parameter.
+            call = new Operation.Call(
+                    call.operation(),
+                    Stream.concat(call.arguments().stream(), Stream.of("planned", plannedBytes))
+                            .toList());
+        }
         WriteRoutes.Imported result = writes.sendPart(
                 cli,
-                Operation.IMPORT.with(overwrite),
+                call,
                 WriteRoutes.Imported.class,
                 number,
                 entries.size() == all.size() ? body : Json.write(entries),
@@ -134,5 +151,6 @@ final class ImportVerb implements Callable<Integer> {
         if (result.failure() != null) {
             throw new IllegalStateException(result.failure());
         }
+        return Objects.requireNonNullElse(result.bytes(), 0L);
     }
 }

@@ -122,6 +122,13 @@ class RewindDrillIT {
                 assertTrue(muster(0, "import", "many.jsonl").contains(" " + count + " "));
                 System.out.printf("import: %d entries in %d ms%n", count, (System.nanoTime() - began) / 1_000_000);
             }
+            try (BufferedWriter out = Files.newBufferedWriter(directory.resolve("many.jsonl"))) {
+                for (int i = 0; i < 5000; i++) {
+                    out.write("{\"bean\":\"Stock\",\"field\":\"items\",\"key\":\"%s%d\",\"value\":1}\n"
+                            .formatted("B".repeat(60_000), i));
+                }
+            }
+            assertTrue(muster(1, "import", "many.jsonl").contains("the heap has no room for this import"));
             assertTrue(muster(0, "beans").contains(" 1100000"));
             cluster.awaitEqualDigests();
         }

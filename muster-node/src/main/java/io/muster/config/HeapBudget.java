@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -272,13 +273,25 @@ public final class HeapBudget {
         return bytes <= smallest / 100 * HeapUsage.CRITICAL - meter.used();
     }
 
-    /** Like {@link #fits}, but forces a collection before it returns false. It blocks for that time. */
+    /**
+     * Like {@link #fits}, but forces a collection before it returns false, and blocks for that time. Under 2 % of the
+     * heap always fit, so that the application's leak does not stop the deployment of its fix.
+     */
     public boolean fitsAfterMeasuring(long bytes) {
-        if (fits(bytes)) {
+        return bytes < meter.max() / 50 || measuring(() -> fits(bytes));
+    }
+
+    /** Returns whether a copy that only this node holds fits its own heap. It blocks like the previous method. */
+    public boolean fitsHere(long bytes) {
+        return measuring(() -> bytes <= meter.max() / 100 * HeapUsage.CRITICAL - meter.used());
+    }
+
+    private boolean measuring(BooleanSupplier fits) {
+        if (fits.getAsBoolean()) {
             return true;
         }
         meter.collect();
-        return fits(bytes);
+        return fits.getAsBoolean();
     }
 
     /** Returns whether snapshots and digests may hold copies of so many bytes. Otherwise they encode in place. */

@@ -192,6 +192,19 @@ class BeanImportTest {
     }
 
     @Test
+    void aDryRunRefusesAnImportThatExceedsTheHeap() {
+        start(1, "off", Hall.class);
+        String body = "{\"input\":{\"bean\":\"Hall\"," + SEAT + "}}";
+        String first = post(1, "import", "idempotencyKey=1&dryRun=true", body);
+        assertTrue(first.matches("(?s).*\"bytes\":[1-9]\\d.*"), first);
+
+        long heap = Runtime.getRuntime().maxMemory();
+        String refusal = post(1, "import", "idempotencyKey=2&dryRun=true&planned=" + heap, body);
+        assertTrue(refusal.contains("the heap has no room for this import"), refusal);
+        assertImport("\"A\"", 1, SEAT);
+    }
+
+    @Test
     void aValueThatHasExpiredReturnsAsFromASnapshot() {
         start(1, "off", Hall.class);
         assertImport("\"A\"", 1, "\"field\":\"holds\",\"key\":\"A1\",\"value\":{\"until\":\"2020-01-01T00:00:00Z\"}");

@@ -37,6 +37,9 @@ public record StateObject(
 
         /** Returns the outcomes of a command, or throws {@link IllegalArgumentException} for a refused one. */
         List<LineOutcome> outcomes(byte[] result);
+
+        /** Returns whether each command encodes the object's state, so that it can be taken back. */
+        boolean copiesState();
     }
 
     /** Creates the view of an object that takes no import. */

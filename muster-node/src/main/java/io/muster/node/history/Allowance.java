@@ -1,6 +1,7 @@
 package io.muster.node.history;
 
 import io.muster.ServiceException;
+import io.muster.config.HeapBudget;
 import io.muster.inspect.History;
 import io.muster.node.threads.NodeEnvironment;
 import java.time.Duration;
@@ -27,9 +28,9 @@ final class Allowance {
     }
 
     /** Adds a check of the heap. A simulation has none, so that it does not depend on the JVM that runs it. */
-    void guardHeap() {
+    void guardHeap(HeapBudget budget) {
         if (!environment.isSimulated()) {
-            heap = new HeapGuard()::check;
+            heap = new HeapGuard(budget)::check;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.muster.node.history;
 
 import io.muster.ServiceException;
+import io.muster.config.HeapBudget;
 import io.muster.inspect.History;
 import java.lang.ref.SoftReference;
 import java.lang.ref.WeakReference;
@@ -15,21 +16,25 @@ final class HeapGuard {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final long RESERVE_MAX = 32L << 20;
 
-    private final Runtime runtime = Runtime.getRuntime();
-    private final long reserveBytes = Math.min(RESERVE_MAX, runtime.maxMemory() / 16);
-    private final SoftReference<byte[][]> reserve = new SoftReference<>(new byte[(int) (reserveBytes / CHUNK_BYTES)][]);
+    private final HeapBudget heap;
+    private final SoftReference<byte[][]> reserve;
     private int chunks;
     private boolean exhausted;
     private WeakReference<Object> collection = new WeakReference<>(new Object());
 
+    HeapGuard(HeapBudget heap) {
+        this.heap = heap;
+        this.reserve = new SoftReference<>(new byte[(int) (Math.min(RESERVE_MAX, heap.heap() / 16) / CHUNK_BYTES)][]);
+    }
+
     void check() {
         boolean collected = collection.refersTo(null);
+        // The verdict stays, because the trial of a snapshot catches the exception.
+        exhausted = exhausted || (collected && !heap.fitsHere(0));
         if (collected) {
             collection = new WeakReference<>(new Object());
         }
         byte[][] held = reserve.get();
-        // The verdict stays, because the trial of a snapshot catches the exception.
-        exhausted |= collected && runtime.totalMemory() - runtime.freeMemory() > limit();
         if (held == null || exhausted) {
             throw full();
         }
@@ -39,20 +44,8 @@ final class HeapGuard {
         }
     }
 
-    /** Refuses states whose snapshots alone exceed the limit, which spares the node the collections of a vain load. */
-    static void requireRoom(long snapshotBytes) {
-        if (snapshotBytes > limit()) {
-            throw full();
-        }
-    }
-
-    private static long limit() {
-        return Runtime.getRuntime().maxMemory() / 4 * 3;
-    }
-
     static ServiceException full() {
-        return History.refusal("the heap of " + (Runtime.getRuntime().maxMemory() >> 20)
-                + " MiB has no room for a second copy of the state. Restart one member with a larger"
-                + " heap, and ask that one");
+        return History.refusal("the heap of this node has no room for a second copy of the state. Restart one member"
+                + " with a larger heap, and ask that one");
     }
 }

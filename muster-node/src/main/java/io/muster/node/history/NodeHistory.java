@@ -4,6 +4,7 @@ import io.muster.CallInterruptedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.ServiceException;
+import io.muster.config.HeapBudget;
 import io.muster.inspect.History;
 import io.muster.inspect.Rewindable;
 import io.muster.node.call.LockedSection;
@@ -132,9 +133,10 @@ public final class NodeHistory implements History {
             local.handle().read(Consistency.LINEARIZABLE, timeout, () -> true);
         }
         return run(rewinds, timeout, allowance -> {
-            allowance.guardHeap();
+            HeapBudget heap = access.ports().metrics().telemetry().heapBudget();
+            allowance.guardHeap(heap);
             Rebuild rebuild = new Rebuild(
-                    new Timeline(source.log, source.archive, allowance), source.builds, outlines, index, time);
+                    new Timeline(source.log, source.archive, allowance), source.builds, outlines, heap, index, time);
             List<T> result = new ArrayList<>();
             // The first pass may only learn which release was active. The second then stands in for that release.
             while (result.isEmpty()) {

@@ -7,6 +7,7 @@ import io.muster.apply.Envelope;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
+import io.muster.config.HeapBudget;
 import io.muster.inspect.History;
 import io.muster.inspect.Rewindable;
 import io.muster.node.divergence.ReplicaBuilds;
@@ -36,6 +37,7 @@ final class Rebuild {
     private final Timeline timeline;
     private final ReplicaBuilds builds;
     private final OutlineFile outlines;
+    private final HeapBudget heap;
     private final long index;
     private final long millis;
     private final String moment;
@@ -50,10 +52,17 @@ final class Rebuild {
     private ReleaseTracker.@Nullable StandIn standIn;
     private Predicate<String> unchanged = write -> true;
 
-    Rebuild(Timeline timeline, ReplicaBuilds builds, OutlineFile outlines, long index, @Nullable Instant time) {
+    Rebuild(
+            Timeline timeline,
+            ReplicaBuilds builds,
+            OutlineFile outlines,
+            HeapBudget heap,
+            long index,
+            @Nullable Instant time) {
         this.timeline = timeline;
         this.builds = builds;
         this.outlines = outlines;
+        this.heap = heap;
         this.index = time == null && index != History.LATEST ? index : timeline.end;
         this.millis = time == null ? Long.MAX_VALUE : time.isBefore(Instant.EPOCH) ? -1 : time.toEpochMilli();
         this.moment = time == null ? "index " + this.index : time.toString();
@@ -122,8 +131,10 @@ final class Rebuild {
         }
         LiveLog.Snapshot newest = timeline.log.snapshot();
         long liveBytes = newest == null ? 0 : newest.content().bytes();
-        HeapGuard.requireRoom(
-                liveBytes + (start.file() == null ? liveBytes : start.file().bytes()));
+        // Spares the node the collections of a load that cannot succeed.
+        if (!heap.fitsHere(start.file() == null ? liveBytes : start.file().bytes())) {
+            throw HeapGuard.full();
+        }
         InputStream stored = start.snapshot() == null ? null : timeline.log.open(start.snapshot());
         if (stored == null && start.file() != null) {
             stored = start.file().openState(timeline.archive.device);

@@ -48,11 +48,12 @@ final class PassedEntries {
         if (page != null && page.isDone()) {
             List<Entry> found = page.resultNow();
             bytes += Entry.bytes(found);
-            if (found.isEmpty() || bytes > Runtime.getRuntime().maxMemory() / 4) {
+            // The entries are on the heap already, and the state that they build needs as much again.
+            if (found.isEmpty() || !group.heap().fitsAfterMeasuring(bytes)) {
                 throw new IllegalStateException(
                         found.isEmpty()
                                 ? "the log was compacted meanwhile. Try again"
-                                : "the writes to replay exceed a quarter of the heap. Give this node more");
+                                : "the heap has no room for the writes to replay. Give this node more");
             }
             entries.addAll(found);
             page = null;

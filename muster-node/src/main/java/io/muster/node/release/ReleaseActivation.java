@@ -93,6 +93,10 @@ final class ReleaseActivation {
                 found = member + "runs other code";
             }
         }
+        if (found == null && !unused && !group.room().admitsFirstSwitch()) {
+            found = "the heap has no room for two copies of the state (run 'muster snapshot', and then raise the heap"
+                    + " of every member if this stays)";
+        }
         possible &= found == null;
         obstacle = found;
     }

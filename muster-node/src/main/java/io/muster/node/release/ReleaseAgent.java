@@ -207,6 +207,9 @@ final class ReleaseAgent implements ReleasedState.Observer {
         Switch pending = ledger.pending();
         observe(ledger);
         observeReplicas();
+        if (health.needsTrial(view)) {
+            group.room().update(view);
+        }
         health.update(view, pending == null ? 0 : group.now() - changedAt);
         log.update(view);
         keys.update(view);

@@ -230,7 +230,9 @@ final class ReleaseHealth {
         if (group.activePeers().isEmpty()) {
             return noActivePeer(view);
         }
-        if (!hasTried(view) || !view.announced() || !outline.isSettled(view)) {
+        Trial trial = view.trial();
+        boolean checked = trial != null && (!needsTrial(view) || group.room().hasChecked(trial));
+        if (!checked || !hasTried(view) || !view.announced() || !outline.isSettled(view)) {
             return NodeCodes.STANDBY
                     + " this node runs another release, and has not finished its trial with the group's state";
         }

@@ -2,6 +2,7 @@ package io.muster.node.release;
 
 import io.muster.Preset;
 import io.muster.apply.Envelope;
+import io.muster.config.HeapBudget;
 import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;
@@ -23,6 +24,7 @@ final class ReleasedGroup extends GroupAccess {
     private final ReleaseTasks tasks;
     private final OutcomeFile outcomes;
     private final boolean asks;
+    private final SwitchRoom room = new SwitchRoom(this);
 
     ReleasedGroup(LocalGroup local, NodeAccess access, ReleaseTasks tasks, OutcomeFile outcomes, boolean asks) {
         super(local, access);
@@ -49,7 +51,16 @@ final class ReleasedGroup extends GroupAccess {
     String problemOf(Trial trial, ReleaseView view) {
         boolean defers = view.ledger().hasUnknownConsent(own())
                 && (!view.announced() || !activePeers().isEmpty());
-        return state().release().unaccepted(trial, view.ledger()).problem(defers);
+        String problem = state().release().unaccepted(trial, view.ledger()).problem(defers);
+        return problem != null ? problem : room.problemOf(trial);
+    }
+
+    SwitchRoom room() {
+        return room;
+    }
+
+    HeapBudget heap() {
+        return node().metrics().telemetry().heapBudget();
     }
 
     OutcomeFile outcomes() {

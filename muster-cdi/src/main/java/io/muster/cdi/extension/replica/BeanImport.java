@@ -34,10 +34,10 @@ record BeanImport(String bean, String field, boolean overwrite, List<byte[]> lin
 
     /** Returns the importer of a bean, or null if a batch hook would miss the changes. */
     static StateObject.@Nullable Importer importerOf(ReplicatedBean<?> bean) {
-        return bean.batchHook() != null ? null : new Encoder(bean.name());
+        return bean.batchHook() != null ? null : new Encoder(bean.name(), bean.own() != null);
     }
 
-    private record Encoder(String bean) implements StateObject.Importer {
+    private record Encoder(String bean, boolean copiesState) implements StateObject.Importer {
         @Override
         public byte[] command(StateField field, boolean overwrite, List<byte[]> entries) {
             return Packer.pack(out -> {

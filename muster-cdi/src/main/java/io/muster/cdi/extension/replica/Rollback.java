@@ -5,7 +5,7 @@ import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.state.LiveState;
 import io.muster.codec.type.Losses;
-import java.io.ByteArrayOutputStream;
+import io.muster.release.ChunkBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +21,7 @@ final class Rollback {
     private final List<Saved> saved = new ArrayList<>();
 
     /** Beans that were saved together, so that the objects they share stay shared. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Saved(List<BeanState> beans, byte[] bytes) {}
+    private record Saved(List<BeanState> beans, ChunkBuffer bytes) {}
 
     Rollback(ReplicaInstances instances, Map<String, BeanState> states) {
         this.scopes = instances.rollbackScopes();
@@ -52,19 +51,20 @@ final class Rollback {
                 .toList();
         LiveState.Survey survey =
                 LiveState.forRollback(beans.stream().map(BeanState::fields).toList());
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        // One growing array would take up to three times the size of the state.
+        ChunkBuffer bytes = new ChunkBuffer(64 << 10);
         Packer out = new Packer(bytes);
         beans.forEach(state -> state.write(out, survey));
         out.flush();
         owners.addAll(added);
-        saved.add(new Saved(beans, bytes.toByteArray()));
+        saved.add(new Saved(beans, bytes));
     }
 
     /** Restores the saved beans. An exception from here halts the replica, whose state is then undefined. */
     void restore() {
         for (Saved each : saved) {
             each.beans().forEach(BeanState::reset);
-            Unpacker in = new Unpacker(each.bytes());
+            Unpacker in = new Unpacker(ChunkBuffer.read(each.bytes().finish(), () -> {}));
             Losses.undo(() -> each.beans().forEach(state -> state.read(in)));
         }
         // A cache may hold what the write has put there, or objects that the restore has replaced.

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +27,12 @@ final class BeanExports {
     static final String LINES = "application/x-ndjson";
 
     private final Host host;
+    private final LongPredicate fits;
     private final @Nullable Path directory;
     private final AtomicReference<@Nullable Download> current = new AtomicReference<>();
 
-    BeanExports(Host host, @Nullable Path directory) {
+    BeanExports(Host host, @Nullable Path directory, LongPredicate fits) {
+        this.fits = fits;
         this.directory = directory;
         this.host = host;
     }
@@ -63,7 +66,8 @@ final class BeanExports {
     }
 
     private Download begin(long deadline) {
-        Download download = new Download(new ExportSpool(directory, () -> host.nanoTime() - deadline > 0), deadline);
+        Download download =
+                new Download(new ExportSpool(directory, fits, () -> host.nanoTime() - deadline > 0), deadline);
         Download other = current.get();
         if ((other != null && host.nanoTime() - other.activeAt < STALL.toNanos())
                 || !current.compareAndSet(other, download)) {

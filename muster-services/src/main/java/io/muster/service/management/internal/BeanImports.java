@@ -8,6 +8,7 @@ import io.muster.codec.view.FieldImport;
 import io.muster.codec.view.FieldView;
 import io.muster.codec.view.LineOutcome;
 import io.muster.codec.view.StateObject;
+import io.muster.config.HeapBudget;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.scope.ProbeScope;
 import io.muster.service.internal.ImportTarget;
@@ -76,6 +77,10 @@ final class BeanImports implements ImportTarget<byte[]> {
 
     @Override
     public List<LineOutcome> merge(List<byte[]> entries, boolean overwrite, @Nullable Commands commands) {
+        HeapBudget heap = HeapBudget.of(node);
+        if (found.importer.copiesState() && !heap.fitsAfterMeasuring(heap.stateBytes(group))) {
+            throw ImportRequest.noRoom("a copy of " + bean + ", whose own methods may reject the lines. Its size is known best after 'muster snapshot'");
+        }
         if (commands == null) {
             var merge = new ProbeScope().run(() -> found.lines.parse(entries));
             return read(object -> merge.plan(object.instance(), overwrite).outcomes());

@@ -5,6 +5,7 @@ import io.muster.GroupException;
 import io.muster.MusterNode;
 import io.muster.codec.view.FieldView;
 import io.muster.codec.view.StateObject;
+import io.muster.config.HeapBudget;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.json.Json;
 import io.muster.service.internal.Names;
@@ -34,7 +35,8 @@ public final class BeanRoutes {
 
     BeanRoutes(MusterNode node) {
         this.node = node;
-        this.exports = new BeanExports(node.host(), node.config().storage().dataDirectory());
+        this.exports =
+                new BeanExports(node.host(), node.config().storage().dataDirectory(), HeapBudget.of(node)::fitsHere);
     }
 
     List<Route> routes() {

@@ -1,7 +1,6 @@
 package io.muster.service.management.internal;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import io.muster.release.ChunkBuffer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +22,17 @@ import org.jspecify.annotations.Nullable;
 final class ExportSpool extends OutputStream {
     static final int MEMORY_BYTES = 4 << 20;
 
-    private final ByteArrayOutputStream memory = new ByteArrayOutputStream();
+    private final ChunkBuffer memory = new ChunkBuffer(64 << 10);
+    private final LongPredicate fits;
     private final BooleanSupplier late;
     private final @Nullable Path directory;
-    private long room = Runtime.getRuntime().maxMemory() / 8;
+    private long size;
+    private long room = MEMORY_BYTES;
     private volatile @Nullable FileChannel file;
 
-    /** Creates a spool that refuses bytes once {@code late} is true. */
-    ExportSpool(@Nullable Path directory, BooleanSupplier late) {
+    /** Creates a spool that refuses bytes once {@code late} is true, or {@code fits} finds no heap for them. */
+    ExportSpool(@Nullable Path directory, LongPredicate fits, BooleanSupplier late) {
+        this.fits = fits;
         this.directory = directory;
         this.late = late;
     }
@@ -44,32 +47,29 @@ final class ExportSpool extends OutputStream {
         if (late.getAsBoolean()) {
             throw new IOException("the timeout has passed");
         }
-        room -= length;
-        if (room < 0) {
-            throw new IOException(
-                    "it needs more than " + (file == null ? "an eighth of the heap" : "half of the free disk space"));
-        }
-        if (directory == null || (file == null && memory.size() + length <= MEMORY_BYTES)) {
-            memory.write(bytes, offset, length);
-            return;
-        }
-        FileChannel rest = file;
-        if (rest == null) {
+        size += length;
+        if (size > room && directory == null && fits.test(length + MEMORY_BYTES)) {
+            room = size + MEMORY_BYTES;
+        } else if (size > room && directory != null && file == null) {
             // The log needs the same disk.
-            room = Files.getFileStore(directory).getUsableSpace() / 2 - length;
-            rest = FileChannel.open(
+            room += Files.getFileStore(directory).getUsableSpace() / 2;
+            file = FileChannel.open(
                     Files.createTempFile(directory, "export-", ".tmp"),
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE,
                     StandardOpenOption.DELETE_ON_CLOSE);
-            file = rest;
         }
-        Channels.newOutputStream(rest).write(bytes, offset, length);
+        FileChannel rest = file;
+        if (size > room) {
+            throw new IOException(
+                    "it needs more than " + (rest == null ? "the free heap" : "half of the free disk space"));
+        }
+        (rest == null ? memory : Channels.newOutputStream(rest)).write(bytes, offset, length);
     }
 
     /** Returns all that was written. */
     InputStream read() throws IOException {
-        InputStream beginning = new ByteArrayInputStream(memory.toByteArray());
+        InputStream beginning = ChunkBuffer.read(memory.finish(), () -> {});
         FileChannel rest = file;
         return rest == null ? beginning : new SequenceInputStream(beginning, Channels.newInputStream(rest.position(0)));
     }

@@ -7,6 +7,7 @@ import io.muster.WriteOptions;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.view.ExportLine;
 import io.muster.codec.view.LineOutcome;
+import io.muster.config.HeapBudget;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.collection.internal.DataModule;
@@ -39,6 +40,7 @@ final class ImportRequest {
     private final Map<List<String>, Share<?>> shares = new LinkedHashMap<>();
     private int lines;
     private int commands;
+    private long added;
 
     /** The converted lines of one target, and the position of each in the request. */
     private record Share<E>(ImportTarget<E> target, List<E> entries, List<Integer> positions) {
@@ -108,23 +110,34 @@ final class ImportRequest {
         return target.get();
     }
 
-    /** The outcome of each line, and the failure that has ended a request after it has written some, or null. */
-    record Result(List<LineOutcome> outcomes, @Nullable String failure) {}
+    static Rejection noRoom(String what) {
+        return new Rejection(
+                413,
+                "the heap has no room for " + what
+                        + ". Raise the heap of every member that holds state, or remove data");
+    }
 
-    /** Merges all lines, or only compares them in a dry run. */
-    Result merge(boolean overwrite) {
+    /**
+     * Merges all lines, or only compares them in a dry run. A dry run also checks that the added entries fit the heap,
+     * together with those of the import's earlier requests.
+     */
+    WriteRoutes.Imported merge(boolean overwrite) {
         LineOutcome[] outcomes = new LineOutcome[lines];
         Arrays.fill(outcomes, LineOutcome.NOT_REACHED);
         try {
             shares.values().forEach(share -> merge(share, overwrite, outcomes));
-            return new Result(List.of(outcomes), null);
-        } catch (MusterException | IllegalArgumentException e) {
+            long bytes = in.index("planned") + added;
+            if (in.flag("dryRun") && !HeapBudget.of(node).fitsAfterMeasuring(bytes)) {
+                throw noRoom("this import, which adds at least " + (bytes >> 20) + " MiB");
+            }
+            return new WriteRoutes.Imported(LineOutcome.letters(List.of(outcomes)), null, added);
+        } catch (MusterException | IllegalArgumentException | Rejection e) {
             if (in.flag("dryRun")
                     || Arrays.stream(outcomes).noneMatch(LineOutcome::writes)
                     || (e instanceof MusterException failure && failure.outcome() == Outcome.UNKNOWN)) {
                 throw e;
             }
-            return new Result(List.of(outcomes), e.getMessage());
+            return new WriteRoutes.Imported(LineOutcome.letters(List.of(outcomes)), e.getMessage(), added);
         }
     }
 
@@ -139,6 +152,7 @@ final class ImportRequest {
                     share.entries.subList(from, to), overwrite, commandsFrom(share.positions.get(from)));
             for (int i = from; i < to; i++) {
                 outcomes[share.positions.get(i)] = part.get(i - from);
+                added += part.get(i - from) == LineOutcome.ADDED ? share.target.size(share.entries.get(i)) : 0;
             }
         }
     }

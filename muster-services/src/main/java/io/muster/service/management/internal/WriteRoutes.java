@@ -78,8 +78,12 @@ public final class WriteRoutes {
      * @param outcomes a letter for each line: Added, Replaced, Unchanged, Kept although it differs, Expired, or Not
      *     reached
      * @param failure what has ended the request after it has written some lines, or null
+     * @param bytes the size of the added entries, or null from the previous version
      */
-    public record Imported(String outcomes, @Nullable String failure) {}
+    public record Imported(
+            String outcomes,
+            @Nullable String failure,
+            @Nullable Long bytes) {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Call(String where, byte[] command) {}
@@ -131,12 +135,13 @@ public final class WriteRoutes {
             return targets.add(line.text("bean") + line.text("collection") + line.text("entity"));
         });
         in.details.put("targets", Names.shown(targets.toString(), 400));
-        ImportRequest.Result result = request.merge(in.flag("overwrite"));
+        Imported result = request.merge(in.flag("overwrite"));
+        List<LineOutcome> outcomes = LineOutcome.parse(result.outcomes());
         long done = in.flag("dryRun")
                 ? 0
-                : result.outcomes().stream().filter(LineOutcome::writes).count();
-        in.details.putAll(Map.of("done", done, "skipped", result.outcomes().size() - done));
-        return new Imported(LineOutcome.letters(result.outcomes()), result.failure());
+                : outcomes.stream().filter(LineOutcome::writes).count();
+        in.details.putAll(Map.of("done", done, "skipped", outcomes.size() - done));
+        return result;
     }
 
     private static WriteInfo info(JsonWrite write) {

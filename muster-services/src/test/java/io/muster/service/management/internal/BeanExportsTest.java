@@ -12,6 +12,7 @@ import io.muster.codec.view.StateObject;
 import io.muster.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,7 +43,8 @@ class BeanExportsTest {
         exports = new BeanExports(
                 (Host) Proxy.newProxyInstance(
                         Host.class.getClassLoader(), new Class<?>[] {Host.class}, (host, nanoTime, none) -> now),
-                directory);
+                directory,
+                bytes -> false);
     }
 
     @Test
@@ -107,5 +109,21 @@ class BeanExportsTest {
         exports.cancel();
         assertThrows(IOException.class, () -> body(running));
         assertEquals(200, capture().status());
+    }
+
+    @Test
+    void withoutADirectoryAnExportTakesOnlyFreeHeap() throws IOException {
+        byte[] part = new byte[ExportSpool.MEMORY_BYTES];
+        long[] free = {2L * part.length};
+        try (ExportSpool spool = new ExportSpool(null, bytes -> bytes <= free[0], () -> false)) {
+            for (int i = 0; i < 3; i++) {
+                spool.write(part);
+            }
+            free[0] = part.length;
+            String message =
+                    assertThrows(IOException.class, () -> spool.write(part)).getMessage();
+            assertEquals("it needs more than the free heap", message);
+            assertEquals(3L * part.length, spool.read().transferTo(OutputStream.nullOutputStream()));
+        }
     }
 }
