@@ -364,8 +364,9 @@ class OverloadedWorkTest {
         start(8, Map.of());
         limit = LOAD;
         WorkflowHandle<Void> job = node().jobs().enqueue(Work::bookWithId, "b1");
-        for (int i = 0; i < 7; i++) {
-            run(10);
+        // A session keeps its last 64 ids in any case.
+        for (int i = 0; i < 80; i++) {
+            run(1);
             cluster.sim().ids().forEach(id -> SlowLedger.book(cluster.on(id), "other"));
         }
         limit = null;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gives a group more writes than it can apply, in virtual time. */
 @Tag("slow")
@@ -119,6 +120,7 @@ class OverloadScenarioTest {
         cluster.burst("n2", 20, 50, PATIENT);
         cluster.awaitOutcomes();
         cluster.burst("n2", 40, 50, ofMillis(800));
+        cluster.overload(3, ofMillis(800));
         assertOnlyAnsweredWritesAreApplied();
     }
 
@@ -175,9 +177,10 @@ class OverloadScenarioTest {
         assertEquals(500, cluster.answered.size());
     }
 
-    @Test
-    void slowCommitsAloneRefuseNoWriteOfABurst() {
-        cluster = new SlowCluster(11, Map.of());
+    @ParameterizedTest
+    @ValueSource(strings = {"wait", "refuse"})
+    void slowCommitsAloneRefuseNoWriteOfABurst(String whenFull) {
+        cluster = new SlowCluster(11, Map.of("muster.limits.when-full", whenFull));
         Duration[] pausedAt = {Duration.ZERO};
         Runnable delayNextCommit = () -> {
             if (cluster.sim.now().minus(pausedAt[0]).toMillis() >= 400) {
@@ -189,8 +192,12 @@ class OverloadScenarioTest {
         for (int i = 0; i < 4_000; i++) {
             cluster.write("n1", 0, ofSeconds(4), delayNextCommit);
         }
+        for (int i = 0; i < 20; i++) {
+            cluster.sim.runFor(ofMillis(100));
+            cluster.write("n1", 0, ofSeconds(4), delayNextCommit);
+        }
         cluster.awaitOutcomes();
-        assertEquals(4_000, cluster.answered.size());
+        assertEquals(4_020, cluster.answered.size());
     }
 
     @Test
