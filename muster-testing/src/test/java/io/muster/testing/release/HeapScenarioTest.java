@@ -37,7 +37,8 @@ class HeapScenarioTest {
                 Map.of("muster.limits.heap", "16MiB", "muster.release", release, "muster.history.retention", "1h"));
         cluster.awaitReady();
         write();
-        cluster.running().forEach(id -> cluster.administration(id).snapshot(JournalCluster.GROUP, Duration.ofSeconds(30)));
+        cluster.running()
+                .forEach(id -> cluster.administration(id).snapshot(JournalCluster.GROUP, Duration.ofSeconds(30)));
         write();
         cluster.sim.runFor(Duration.ofSeconds(2));
     }
@@ -105,7 +106,8 @@ class HeapScenarioTest {
     @Test
     void oneMemberWithALargerHeapCanRewind() {
         start(3, STATE_BYTES, "auto");
-        String refusal = assertThrows(ServiceException.class, () -> rewind("n3")).getMessage();
+        String refusal =
+                assertThrows(ServiceException.class, () -> rewind("n3")).getMessage();
         assertTrue(refusal.contains("no room for a second copy"), refusal);
 
         cluster.configure("n3", LARGE);
@@ -125,6 +127,9 @@ class HeapScenarioTest {
         return ReplicaAccess.of(cluster.administration(id))
                 .orElseThrow()
                 .history()
-                .rewind(JournalCluster.GROUP, code, History.LATEST, null, Duration.ofSeconds(30), past -> ((Journal) past.handler()).lines().size());
+                .rewind(JournalCluster.GROUP, code, History.LATEST, null, Duration.ofSeconds(30), past -> ((Journal)
+                                past.handler())
+                        .lines()
+                        .size());
     }
 }

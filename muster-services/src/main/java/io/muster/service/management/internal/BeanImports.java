@@ -79,7 +79,8 @@ final class BeanImports implements ImportTarget<byte[]> {
     public List<LineOutcome> merge(List<byte[]> entries, boolean overwrite, @Nullable Commands commands) {
         HeapBudget heap = HeapBudget.of(node);
         if (found.importer.copiesState() && !heap.fitsAfterMeasuring(heap.stateBytes(group))) {
-            throw ImportRequest.noRoom("a copy of " + bean + ", whose own methods may reject the lines. Its size is known best after 'muster snapshot'");
+            throw ImportRequest.noRoom("a copy of " + bean
+                    + ", whose own methods may reject the lines. Its size is known best after 'muster snapshot'");
         }
         if (commands == null) {
             var merge = new ProbeScope().run(() -> found.lines.parse(entries));
