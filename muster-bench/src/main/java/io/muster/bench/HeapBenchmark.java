@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 public final class HeapBenchmark {
     private static final int LIVE_PER_MILLE = 600;
     private static final int PROBE_ROWS = 100_000;
+    private static final int BASELINE_SECONDS_MAX = 180;
     private static final int WARM_UP_SECONDS = 20;
 
     private final List<Process> nodes = new ArrayList<>();
@@ -37,7 +38,7 @@ public final class HeapBenchmark {
         String baseline = System.getenv("BENCH_BASELINE");
         if (baseline != null) {
             flags.addAll(List.of("-cp", baseline + File.pathSeparator + System.getProperty("java.class.path")));
-            new HeapBenchmark().run(Path.of(args[0], "baseline"), seconds, flags);
+            new HeapBenchmark().run(Path.of(args[0], "baseline"), Math.min(seconds, BASELINE_SECONDS_MAX), flags);
         }
     }
 
