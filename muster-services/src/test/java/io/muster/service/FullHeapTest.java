@@ -185,6 +185,7 @@ class FullHeapTest {
         assertThrows(OverloadedException.class, () -> write(ADD, 100, null));
         write(DELETE, 5000, null);
         write(DELETE, 5000, "delete");
+        write(TOMBSTONE, 100, "muster-admin/0/delete");
     }
 
     @Test

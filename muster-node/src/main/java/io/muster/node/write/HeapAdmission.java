@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class HeapAdmission {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
+    /** The beginning of the key of an operator's call, which may be the only way to delete. */
+    private static final String OPERATORS_KEY = "muster-admin/";
+
     /** The heap for each small write a second. At that rate, the idempotency keys of a day take a few percent. */
     private static final long HEAP_FOR_A_WRITE = 8 << 20;
 
@@ -68,12 +71,13 @@ public final class HeapAdmission {
         } catch (MalformedEnvelopeException rejectedWhenProposed) {
             return null;
         }
+        Envelope.Key key = Envelope.keyOf(envelope);
         boolean beans = HeapBudget.holdsBeans(group);
         if (!beans && envelope.size() > HeapBudget.SMALL_WRITE_BYTES && usage.isDoubtful()) {
             return beingMeasured(id);
         }
         boolean stores = beans && !commands.stream().allMatch(WorkSource.of(handler)::storesNothing);
-        if (!stores && Envelope.keyOf(envelope) == null) {
+        if (!stores && key == null) {
             return null;
         }
         boolean small = !stores
@@ -88,7 +92,7 @@ public final class HeapAdmission {
         if (!usage.isFull()) {
             return beingMeasured(id);
         }
-        boolean inReserve = !stores || usage.occupied() < usage.at(HeapUsage.RESERVE_END);
+        boolean inReserve = !stores || (key != null && key.value().startsWith(OPERATORS_KEY)) || usage.occupied() < usage.at(HeapUsage.RESERVE_END);
         return small && inReserve && takeRate(commands, usage.heap())
                 ? null
                 : new OverloadedException(
