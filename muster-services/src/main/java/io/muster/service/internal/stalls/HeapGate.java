@@ -9,7 +9,6 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets only a few attempts start at a time on a node whose heap is nearly exhausted, in the order of their arrival.
@@ -22,11 +21,9 @@ public final class HeapGate {
     private static final Duration COUNTED = Duration.ofSeconds(5);
 
     private static final Duration CHECK = Duration.ofMillis(500);
-    private static final Duration DEADLOCK = Duration.ofMinutes(10);
 
     private final LinkedHashSet<CompletableFuture<Boolean>> waiting = new LinkedHashSet<>();
     private final Map<CompletableFuture<Boolean>, Long> countedUntil = new IdentityHashMap<>();
-    private @Nullable Long brokenAt;
 
     /** Waits until an attempt may start, and returns the action that the caller must run when it ends. */
     public Runnable enter(MusterNode node) throws InterruptedException {
@@ -63,19 +60,5 @@ public final class HeapGate {
             countedUntil.put(next, Waits.deadline(host, COUNTED));
             next.complete(true);
         }
-    }
-
-    /**
-     * Returns whether a write that has waited for the heap since a time must now fail. Its attempt may hold what fills
-     * the heap, or the slot that other work needs to free it. That cannot be known, so one write fails in each period.
-     */
-    synchronized boolean breaksDeadlock(Host host, long since) {
-        long now = host.nanoTime();
-        boolean breaks =
-                now - since >= DEADLOCK.toNanos() && (brokenAt == null || now - brokenAt >= DEADLOCK.toNanos());
-        if (breaks) {
-            brokenAt = now;
-        }
-        return breaks;
     }
 }

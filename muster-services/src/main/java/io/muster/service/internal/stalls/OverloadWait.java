@@ -20,7 +20,6 @@ public final class OverloadWait extends WriteWait {
     private static final Duration ORDINARY_WRITE = Duration.ofMillis(100);
 
     private final Host host;
-    private final HeapGate gate;
     private final DueWork progress;
     private final BooleanSupplier ended;
     private Runnable beforePause = () -> {};
@@ -31,9 +30,8 @@ public final class OverloadWait extends WriteWait {
     private long began;
     private long waited;
 
-    OverloadWait(Host host, HeapGate gate, DueWork progress, BooleanSupplier ended) {
+    OverloadWait(Host host, DueWork progress, BooleanSupplier ended) {
         this.host = host;
-        this.gate = gate;
         this.progress = progress;
         this.ended = ended;
     }
@@ -121,7 +119,7 @@ public final class OverloadWait extends WriteWait {
     public boolean pause(String refusal, Duration retryAfter) {
         boolean heap = refusal.contains(HeapBudget.FULL_PHRASE);
         refused = true;
-        if (isOver() || (heap && gate.breaksDeadlock(host, began))) {
+        if (isOver()) {
             return false;
         }
         progress.refused(heap ? "its write waits for free heap" : "its write waits for an overloaded group", refusal);

@@ -122,7 +122,7 @@ public final class Stalls implements ProblemSource {
 
     /** Returns the wait for the writes of one attempt. {@code ended} tells whether that attempt should stop. */
     public OverloadWait newWait(Host host, WorkKind kind, String subject, BooleanSupplier ended) {
-        return new OverloadWait(host, gate, track(host, kind, subject), ended);
+        return new OverloadWait(host, track(host, kind, subject), ended);
     }
 
     /** Returns a new progress tracker for the timers of a group. */
