@@ -4,6 +4,7 @@ import io.muster.CommandId;
 import io.muster.Consistency;
 import io.muster.WriteOptions;
 import io.muster.options.DeferredWork;
+import io.muster.options.KeyClaim;
 import io.muster.options.OptionScope;
 import io.muster.options.OptionScope.Coverage;
 import io.muster.options.OptionScope.Options;
@@ -11,6 +12,7 @@ import io.muster.options.UnusedKeys;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,6 +198,11 @@ public final class CallOptions {
                 action.getClass());
     }
 
+    /** Returns the block that the calling thread is running, if any. */
+    public static Optional<Block> current() {
+        return Optional.ofNullable(OptionScope.current()).map(Block::new);
+    }
+
     /**
      * A block that returns a result.
      *
@@ -226,5 +233,58 @@ public final class CallOptions {
          * @throws X if the block fails
          */
         void run() throws X;
+    }
+
+    /** One execution of a block, with its options. */
+    public static final class Block {
+        private final OptionScope scope;
+
+        private Block(OptionScope scope) {
+            this.scope = scope;
+        }
+
+        /** Returns the timeout of calls in this block, if it sets one. */
+        public Optional<Duration> timeout() {
+            return Optional.ofNullable(scope.options().timeout());
+        }
+
+        /** Returns the consistency level of reads in this block, if it sets one. */
+        public Optional<Consistency> level() {
+            return Optional.ofNullable(scope.options().level());
+        }
+
+        /** Returns the staleness bound of reads in this block; empty unless their level is bounded. */
+        public Optional<Duration> maxStaleness() {
+            return Optional.ofNullable(scope.options().maxStaleness());
+        }
+
+        /** Returns the idempotency key of the write in this block, if it has one. */
+        public Optional<String> key() {
+            return Optional.ofNullable(scope.claim()).map(KeyClaim::key);
+        }
+
+        /** Returns the command id of the write in this block, if it has one. */
+        public Optional<CommandId> id() {
+            return Optional.ofNullable(scope.claim()).map(KeyClaim::id);
+        }
+
+        /**
+         * Reserves the key and the id for a write. A block that has neither accepts any number of writes.
+         *
+         * @param write the bean and method, for the error message
+         * @throws IllegalStateException if another write has already reserved them
+         */
+        public void take(String write) {
+            if (scope.claim() != null) {
+                scope.claim().take(write);
+            }
+        }
+
+        /** Releases the key and the id after a write had no result, so that the block can repeat the write. */
+        public void giveBack() {
+            if (scope.claim() != null) {
+                scope.claim().giveBack();
+            }
+        }
     }
 }

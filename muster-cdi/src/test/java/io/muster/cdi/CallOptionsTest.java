@@ -1,11 +1,9 @@
 package io.muster.cdi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.options.OptionScope;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,7 +69,7 @@ class CallOptionsTest {
             stock.receive("nested", 1);
         });
         assertEquals(2, stock.level("nested"));
-        assertNull(OptionScope.current());
+        assertTrue(CallOptions.current().isEmpty());
     }
 
     @Test

@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.CommandId;
 import io.muster.IdempotencyConflictException;
 import io.muster.cdi.service.ServiceRuntime;
-import io.muster.options.KeyClaim;
-import io.muster.options.OptionScope;
 import io.muster.testing.scale.Timeouts;
 import io.smallrye.mutiny.Uni;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -162,7 +160,7 @@ class InheritedKeysTest {
     @Test
     void anotherWriteDoesNotTakeAKeyThatWasGivenBack() {
         CallOptions.key("n").run(() -> {
-            KeyClaim block = OptionScope.claimOf(OptionScope.current());
+            CallOptions.Block block = CallOptions.current().orElseThrow();
             block.take("Till.payStage");
             block.giveBack();
             assertThrows(IllegalStateException.class, () -> till.pay("n", 1));
