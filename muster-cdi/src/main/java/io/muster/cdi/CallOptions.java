@@ -2,6 +2,7 @@ package io.muster.cdi;
 
 import io.muster.CommandId;
 import io.muster.Consistency;
+import io.muster.Outcome;
 import io.muster.WriteOptions;
 import io.muster.options.DeferredWork;
 import io.muster.options.KeyClaim;
@@ -283,7 +284,7 @@ public final class CallOptions {
         /** Releases the key and the id after a write had no result, so that the block can repeat the write. */
         public void giveBack() {
             if (scope.claim() != null) {
-                scope.claim().giveBack();
+                scope.claim().giveBack(Outcome.UNKNOWN);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.muster.options;
 
 import io.muster.CommandId;
+import io.muster.Outcome;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +62,11 @@ public final class KeyClaim {
         held = true;
     }
 
-    /** Lets the block repeat a write that had no result. */
-    public synchronized void giveBack() {
-        held = false;
+    /** Lets the block repeat a write that has failed, unless it could then be applied twice. Returns whether it may. */
+    public synchronized boolean giveBack(Outcome outcome) {
+        boolean safe = outcome == Outcome.DEFINITE || (outcome == Outcome.UNKNOWN && (key() != null || id() != null));
+        held &= !safe;
+        return safe;
     }
 
     boolean keyAlone() {

@@ -88,6 +88,7 @@ public final class RequestWrites {
 
     /** Returns the receiver of the outcome of one write in a scope. A later outcome replaces an unknown one. */
     public static Consumer<Outcome> track(@Nullable OptionScope scope) {
+        UnusedKeys.countWrite(scope);
         KeyClaim claim = OptionScope.claimOf(scope);
         RequestWrites request = claim != null && claim.request() != null ? claim.request() : current();
         if (request == null) {

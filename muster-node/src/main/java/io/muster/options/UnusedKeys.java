@@ -22,7 +22,7 @@ public final class UnusedKeys {
     private UnusedKeys() {}
 
     /** Counts a write in a scope, if that neither has a key nor is exempt from one. */
-    public static void countWrite(@Nullable OptionScope scope) {
+    static void countWrite(@Nullable OptionScope scope) {
         if (scope == null || !scope.decidesKey()) {
             KEYLESS_WRITES.increment();
         }

@@ -171,7 +171,7 @@ public class MusterExtension implements Extension {
     private @Nullable Object dispatch(InvocationContext call) throws Exception {
         MusterLifecycle known = Objects.requireNonNull(lifecycle);
         return new CallDispatcher(known)
-                .dispatch(call, CallerContext.direct(known.sessions().current()));
+                .dispatch(call, CallerContext.capture(known.sessions().current(), false));
     }
 
     void collectInjectionPoint(@Observes @Priority(-FIRST) ProcessInjectionPoint<?, ?> event) {

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension;
 
+import io.muster.Outcome;
 import io.muster.cdi.IdempotentWrite;
 import io.muster.cdi.extension.model.ResourceMethods;
 import io.muster.cdi.extension.replica.ReplicaScope;
@@ -96,8 +97,8 @@ class RequestBlockInterceptor {
                 return call.proceed();
             }
             KeyClaim claim = Objects.requireNonNull(scope.claim());
-            if (call.getContextData().put(ATTEMPTED, true) != null && claim.key() != null) {
-                claim.giveBack();
+            if (call.getContextData().put(ATTEMPTED, true) != null) {
+                claim.giveBack(Outcome.UNKNOWN);
             }
             return OptionScope.current() == null ? OptionScope.call(scope, call::proceed) : call.proceed();
         }

@@ -1,16 +1,12 @@
 package io.muster.service.internal;
 
 import io.muster.IdempotencyConflictException;
-import io.muster.MusterException;
-import io.muster.Outcome;
 import io.muster.options.KeyClaim;
 import io.muster.options.OptionScope;
-import io.muster.options.UnusedKeys;
 import io.muster.scope.ReplayScope;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Iterator;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +56,6 @@ public final class RequestKey {
             throws X {
         KeyClaim claim = claim();
         if (claim == null || isOpen()) {
-            UnusedKeys.countWrite(OptionScope.current());
             return WriteOutcomes.record(call);
         }
         if (claim.id() != null) {
@@ -74,11 +69,7 @@ public final class RequestKey {
         try {
             return WriteOutcomes.record(call);
         } catch (Throwable e) {
-            if (e instanceof MusterException known
-                    ? known.outcome() != Outcome.APPLIED
-                    : e instanceof TimeoutException || e instanceof InterruptedException) {
-                claim.giveBack();
-            }
+            claim.giveBack(WriteOutcomes.of(e));
             if (e instanceof IdempotencyConflictException conflict && key != null) {
                 // The caller does not know the derived key.
                 throw new IdempotencyConflictException(key, conflict.commandId().orElse(null));

@@ -60,7 +60,7 @@ public final class WriteOutcomes {
     }
 
     /** Any other exception may be the result of an entity's method, so it counts as applied. */
-    private static Outcome of(@Nullable Throwable thrown) {
+    static Outcome of(@Nullable Throwable thrown) {
         Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
         if (failure instanceof MusterException known) {
             return known.outcome();

@@ -20,34 +20,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** An encoded write that waits in a {@link Bulk}. */
-final class BulkCall implements Bulk.Call {
-    private final CallRouter router;
-    private final Group group;
-    private final ClientSession session;
-    private final WriteMethod method;
-    private final Duration timeout;
-    private final byte[] command;
-
-    BulkCall(
-            CallRouter router,
-            Group group,
-            ClientSession session,
-            WriteMethod method,
-            Duration defaultTimeout,
-            byte[] command) {
-        this.router = router;
-        this.group = group;
-        this.session = session;
-        this.method = method;
-        this.timeout = method.timeout() == null ? defaultTimeout : method.timeout();
-        this.command = command;
-    }
-
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record BulkCall(
+        CallRouter router, Group group, ClientSession session, WriteMethod method, Duration timeout, byte[] command)
+        implements Bulk.Call {
     @Override
     public void checkCompatible(Bulk.Call other) {
         BulkCall first = (BulkCall) other;
@@ -91,9 +71,7 @@ final class BulkCall implements Bulk.Call {
                                             .thenApply(first -> commit.split(first, e))
                                     : CompletableFuture.failedFuture(failure))
                     .exceptionally(failure -> {
-                        Throwable cause = CallRouter.causeOf(failure);
-                        throw new CompletionException(
-                                cause instanceof MusterException known ? commit.attempt.failed(known) : cause);
+                        throw commit.attempt.failedLater(failure);
                     })
                     .thenCompose(results -> commit.thrown(results).thenApply(thrown -> commit.decode(results, thrown)));
         } catch (MusterException e) {
@@ -117,7 +95,7 @@ final class BulkCall implements Bulk.Call {
                     .map(call -> call.timeout)
                     .max(Comparator.naturalOrder())
                     .orElse(timeout);
-            attempt = WriteInvocation.ofBulk(longest);
+            attempt = new WriteInvocation(OptionScope.current(), "Bulk.commit()", longest);
         }
 
         List<byte[]> commands() {

@@ -164,11 +164,12 @@ public final class CallRouter {
     private @Nullable Object write(
             InvocationContext call, CallerContext caller, ReplicatedBean<?> bean, WriteMethod method) throws Exception {
         Group group = groupOf(bean, caller);
-        WriteInvocation attempt = WriteInvocation.of(call, caller, method, defaults.writeTimeout());
+        Duration timeout = Objects.requireNonNullElse(method.timeout(), defaults.writeTimeout());
+        WriteInvocation attempt = WriteInvocation.of(call, caller, method, timeout);
         Bulk.Recording bulk = caller.bulk();
         if (bulk != null) {
             byte[] command = encode(call, bean, method, attempt);
-            bulk.accept(new BulkCall(this, group, caller.session(), method, defaults.writeTimeout(), command));
+            bulk.accept(new BulkCall(this, group, caller.session(), method, timeout, command));
             return placeholder(call.getMethod().getReturnType(), method);
         }
         if (!method.invoker().isAsync()) {
@@ -183,13 +184,11 @@ public final class CallRouter {
             }
         }
         Executor inRequest = requests.capture();
-        CompletableFuture<CommandResult> sent = submit(call, bean, method, group, attempt);
-        if (attempt.keyAlone()) {
-            sent = sent.exceptionallyCompose(failure -> causeOf(failure) instanceof IdempotencyConflictException e
-                    ? replies.first(group, attempt, caller.session(), e)
-                    : CompletableFuture.failedFuture(failure));
-        }
-        return sent.thenCompose(result -> reply(group, method, result))
+        return submit(call, bean, method, group, attempt)
+                .exceptionallyCompose(failure -> causeOf(failure) instanceof IdempotencyConflictException e
+                        ? replies.first(group, attempt, caller.session(), e)
+                        : CompletableFuture.failedFuture(failure))
+                .thenCompose(result -> reply(group, method, result))
                 .handleAsync((reply, failure) -> later(method, attempt, reply, failure), inRequest);
     }
 
@@ -302,8 +301,7 @@ public final class CallRouter {
     private @Nullable Object later(
             WriteMethod method, WriteInvocation attempt, @Nullable Reply reply, @Nullable Throwable failure) {
         if (failure != null || reply == null) {
-            Throwable cause = causeOf(failure);
-            throw new CompletionException(cause instanceof MusterException known ? attempt.failed(known) : cause);
+            throw attempt.failedLater(failure);
         }
         try {
             return open(method, attempt, reply);
@@ -337,13 +335,7 @@ public final class CallRouter {
     private @Nullable Object read(
             InvocationContext call, CallerContext caller, ReplicatedBean<?> bean, ReadMethod method) throws Exception {
         Group group = groupOf(bean, caller);
-        BeanQuery query = new BeanQuery(
-                bean,
-                method,
-                method.invoker().method(),
-                instances.behind(bean, call.getTarget()),
-                call.getParameters());
-
+        BeanQuery query = new BeanQuery(bean, method, instances.behind(bean, call.getTarget()), call.getParameters());
         ReadOptions options = options(method, caller.scope());
         if (!method.invoker().isAsync()) {
             try {
@@ -400,10 +392,10 @@ public final class CallRouter {
         private final Object target;
         private final @Nullable Object[] arguments;
 
-        BeanQuery(ReplicatedBean<?> bean, ReadMethod method, Method code, Object target, @Nullable Object[] arguments) {
+        BeanQuery(ReplicatedBean<?> bean, ReadMethod method, Object target, @Nullable Object[] arguments) {
             this.bean = bean;
             this.method = method;
-            this.code = code;
+            this.code = method.invoker().method();
             this.target = target;
             this.arguments = arguments;
         }

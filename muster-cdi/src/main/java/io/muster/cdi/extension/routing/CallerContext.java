@@ -41,12 +41,8 @@ public record CallerContext(
                 : result;
     }
 
-    /** Captures the context of a call that reaches the router once, on the calling thread. */
-    public static CallerContext direct(ClientSession session) {
-        return capture(session, false);
-    }
-
-    private static CallerContext capture(ClientSession session, boolean intercepted) {
+    /** Captures the context of the calling thread. */
+    public static CallerContext capture(ClientSession session, boolean intercepted) {
         return new CallerContext(
                 OptionScope.current(), session, Bulk.recording().orElse(null), intercepted);
     }

@@ -14,10 +14,10 @@ import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.options.KeyClaim;
 import io.muster.options.OptionScope;
 import io.muster.options.RequestWrites;
-import io.muster.options.UnusedKeys;
 import jakarta.interceptor.InvocationContext;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,7 @@ public final class WriteInvocation {
     /** Whether attempts overlapped, as after an asynchronous timeout. No failure is then definite. */
     private volatile boolean overlapped;
 
-    private WriteInvocation(@Nullable OptionScope scope, String write, Duration fallback) {
+    WriteInvocation(@Nullable OptionScope scope, String write, Duration fallback) {
         this.scope = scope;
         this.claim = OptionScope.claimOf(scope);
         this.inRequest = RequestWrites.track(scope);
@@ -64,8 +64,7 @@ public final class WriteInvocation {
     }
 
     /** Begins an attempt of the logical call that an invocation belongs to. */
-    static WriteInvocation of(InvocationContext call, CallerContext caller, WriteMethod method, Duration fallback) {
-        Duration timeout = method.timeout() == null ? fallback : method.timeout();
+    static WriteInvocation of(InvocationContext call, CallerContext caller, WriteMethod method, Duration timeout) {
         if (!caller.intercepted()) {
             return new WriteInvocation(caller.scope(), method.where(), timeout);
         }
@@ -73,11 +72,6 @@ public final class WriteInvocation {
                 .computeIfAbsent(NAME, name -> new WriteInvocation(caller.scope(), method.where(), timeout));
         attempt.begin();
         return attempt;
-    }
-
-    /** Begins the commit of a bulk write, with the options of the calling thread. */
-    static WriteInvocation ofBulk(Duration fallback) {
-        return new WriteInvocation(OptionScope.current(), "Bulk.commit()", fallback);
     }
 
     private synchronized void begin() {
@@ -117,7 +111,6 @@ public final class WriteInvocation {
             claim.take(write);
             taken = true;
         }
-        UnusedKeys.countWrite(scope);
         inRequest.accept(Outcome.UNKNOWN);
         CommandId known = id;
         if (known == null) {
@@ -175,16 +168,17 @@ public final class WriteInvocation {
     MusterException failed(MusterException failure) {
         // Adopt the id that was used: the node assigns a new one if the session expired before the call was sent.
         failure.commandId().ifPresent(used -> id = used);
-        if (claim != null && taken && failure.outcome() != Outcome.APPLIED) {
-            taken = false;
-            claim.giveBack();
-        }
         if (failure.outcome() == Outcome.UNKNOWN) {
             ambiguous = true;
         }
+        Outcome outcome =
+                failure.outcome() == Outcome.DEFINITE && (ambiguous || overlapped) ? Outcome.UNKNOWN : failure.outcome();
+        if (claim != null && taken && claim.giveBack(outcome)) {
+            taken = false;
+        }
         open = false;
-        if (failure.outcome() == Outcome.DEFINITE && (ambiguous || overlapped)) {
-            inRequest.accept(Outcome.UNKNOWN);
+        inRequest.accept(outcome);
+        if (outcome != failure.outcome()) {
             MusterException unknown = new CommandTimeoutException(
                     "an earlier attempt of this call may be in the log; the last attempt failed with: "
                             + failure.getMessage(),
@@ -193,8 +187,13 @@ public final class WriteInvocation {
             unknown.addSuppressed(failure);
             return unknown;
         }
-        inRequest.accept(failure.outcome());
         return failure instanceof OverloadedException refusal ? withoutId(refusal) : failure;
+    }
+
+    /** Like {@link #failed}, for any failure of a stage. */
+    CompletionException failedLater(@Nullable Throwable failure) {
+        Throwable cause = CallRouter.causeOf(failure);
+        return new CompletionException(cause instanceof MusterException known ? failed(known) : cause);
     }
 
     /** Gives up an id that has reached no log, unless another attempt has begun with it. A retry gets a new one. */

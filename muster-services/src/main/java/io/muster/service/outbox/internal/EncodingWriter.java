@@ -1,6 +1,7 @@
 package io.muster.service.outbox.internal;
 
 import io.muster.Outcome;
+import io.muster.options.OptionScope;
 import io.muster.options.RequestWrites;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.internal.StoredTell;
@@ -46,7 +47,7 @@ abstract class EncodingWriter implements OutboxWriter {
         } else {
             RequestKey.refuse("the outbox row of " + effect);
             write(action);
-            RequestWrites.track(null).accept(Outcome.UNKNOWN);
+            RequestWrites.track(OptionScope.current()).accept(Outcome.UNKNOWN);
         }
     }
 
