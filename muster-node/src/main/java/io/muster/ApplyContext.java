@@ -24,7 +24,8 @@ public interface ApplyContext {
      * @return 0 if the group was never recovered; otherwise a number that grows with each recovery, also when one
      *     backup is restored twice. It is the time of the recovery in seconds since 1970, or a number below one
      *     million if an older version of Muster has recovered the group. A group that begins again under a retired
-     *     name also has a higher number than the retired one, of at least one million
+     *     name also has a higher number than the retired one, of at least one million. A group that is added to a
+     *     running cluster begins with a number above 0, because its name may have been retired
      */
     default long recovery() {
         return recoveryOf(term());

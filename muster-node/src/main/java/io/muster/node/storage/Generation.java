@@ -1,7 +1,9 @@
 package io.muster.node.storage;
 
 import io.muster.ApplyContext;
+import io.muster.log.LogStore;
 import io.muster.raft.Restored;
+import java.util.List;
 
 /**
  * Derives from a Raft term which of the groups that have had one name it belongs to.
@@ -12,6 +14,12 @@ import io.muster.raft.Restored;
  * generation. It derives that term from the old one, so the members agree without communication.
  */
 public final class Generation {
+    /**
+     * The generation of a group that is added to a running cluster. Earlier versions have recorded no retirement, so a
+     * member that is down may hold a group of that name.
+     */
+    private static final long ADDED = 500_000;
+
     /** The generation of the first successor. The services ignore lower recovery numbers. */
     private static final long FIRST_SUCCESSOR = 1_000_000;
 
@@ -31,11 +39,11 @@ public final class Generation {
     }
 
     /**
-     * Returns whether a term is that of a successor. The successor of a recovered group counts as recovered instead.
+     * Returns whether a term may be that of a successor. In a recovered cluster, it counts as recovered instead.
      */
     public static boolean isOfSuccessor(long term) {
         long generation = ApplyContext.recoveryOf(term);
-        return generation >= FIRST_SUCCESSOR && generation < FIRST_TIMESTAMP;
+        return generation >= ADDED && generation < FIRST_TIMESTAMP;
     }
 
     /** Returns the first term of the generation of a term. */
@@ -46,6 +54,23 @@ public final class Generation {
     /** Returns the first term of the generation that follows that of a term. */
     static long successorTerm(long term) {
         return Math.max(ApplyContext.recoveryOf(term) + STEP, FIRST_SUCCESSOR) << TERM_BITS;
+    }
+
+    /**
+     * Returns the first term of a group of which a node has stored nothing. That is 1 until one of its groups has had a
+     * leader, and then follows the generation in which the cluster has begun or was recovered.
+     */
+    public static long addedTerm(LogStore log) {
+        List<Long> terms = log.groups().stream()
+                .map(log::restored)
+                .filter(group -> isEstablished(group.terms().lastIndex()))
+                .map(group -> group.hardState().term())
+                .toList();
+        return terms.stream()
+                .filter(term -> ApplyContext.recoveryOf(term) >= FIRST_TIMESTAMP)
+                .min(Long::compare)
+                .map(Generation::successorTerm)
+                .orElse(terms.isEmpty() ? 1 : ADDED << TERM_BITS);
     }
 
     /** Returns whether a log that ends at an index has had a leader. Each member writes the first entry itself. */

@@ -84,6 +84,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
         InitialVoters voters = known == null ? initialVoters : learns ? null : InitialVoters.of(known);
         List<Write> batch = new ArrayList<>();
         Set<Integer> here = log.groups();
+        long added = Generation.addedTerm(log);
         for (int group : groups) {
             Restored found = log.restored(group);
             if (here.contains(group) && !Generation.isRetired(found)) {
@@ -93,7 +94,7 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
                 batch.add(new Write.SaveHardState(group, 1, found.hardState()));
             } else {
                 batch.add(new Write.Append(group, 1, List.of(voters.first())));
-                long term = Math.max(1, found.hardState().term());
+                long term = here.contains(group) ? found.hardState().term() : added;
                 batch.add(new Write.SaveHardState(group, 2, new HardState(term, 0, 1)));
             }
         }

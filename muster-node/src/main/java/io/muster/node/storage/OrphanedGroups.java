@@ -114,13 +114,14 @@ public final class OrphanedGroups {
             return;
         }
         long term = found.hardState().term();
+        // A group without a leader in its generation needs no further one, unless it was only added. Without the
+        // group's data, only the other groups show that the cluster was recovered.
+        long next = Math.max(
+                Generation.hasEnded(found) ? term : Generation.successorTerm(term),
+                Math.max(Generation.successorTerm(0), Generation.addedTerm(storage.log())));
         try {
             ReplicaFloors.read(storage.files()).forget(id);
-            replace(
-                    id,
-                    Generation.hasEnded(found) ? term : Generation.successorTerm(term),
-                    storage.log(),
-                    storage.snapshots());
+            replace(id, next, storage.log(), storage.snapshots());
             ids.removeIf(each -> goesWith(id, each));
             LOG.log(Level.INFO, "group ''{0}'' is retired; its data is deleted", name);
         } catch (LogFullException | NoSpaceException e) {

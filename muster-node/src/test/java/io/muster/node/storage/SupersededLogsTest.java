@@ -2,6 +2,7 @@ package io.muster.node.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Consistency;
 import io.muster.DataDirectory;
@@ -14,9 +15,11 @@ import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.Journal;
 import io.muster.node.fixture.LogLines;
+import io.muster.node.threads.NodeEnvironment;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
+import io.muster.wire.ClusterId;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -62,7 +66,7 @@ class SupersededLogsTest {
         return directory.resolve("n" + member);
     }
 
-    private void start(int member, Path data, boolean withGroup) {
+    private MusterConfig config(int member, Path data, boolean withGroup) {
         Map<String, String> keys = new TreeMap<>(Map.of(
                 "muster.preset",
                 "testing",
@@ -91,13 +95,16 @@ class SupersededLogsTest {
                             .mapToObj(i -> "n" + i + "=127.0.0.1:" + ports.get(i))
                             .collect(Collectors.joining(",")));
         }
+        return MusterConfig.read(keys::get, keys.keySet()).orThrow();
+    }
+
+    private void start(int member, Path data, boolean withGroup) {
         journals.put(member, new Journal());
         Map<String, CommandHandler> handlers = new TreeMap<>(Map.of("other", CommandHandler.NONE));
         if (withGroup) {
             handlers.put(GROUP, journals.get(member));
         }
-        MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();
-        nodes.put(member, MusterNode.start(config, handlers, 0, Storage.STANDARD));
+        nodes.put(member, MusterNode.start(config(member, data, withGroup), handlers, 0, Storage.STANDARD));
     }
 
     private List<String> write(int member, String line, int times) {
@@ -146,6 +153,69 @@ class SupersededLogsTest {
         voters = 1;
         start(2, aside, true);
         assertEquals(old, read(2));
+    }
+
+    /** Deletes a group as the previous release retires it, and returns the term that the next start gives it. */
+    private long retireWithoutRecord(int member) {
+        return inStorage(member, storage -> {
+            storage.log().forget(GroupIds.idOf(GROUP));
+            storage.log().force();
+            storage.snapshots().forget(GroupIds.idOf(GROUP));
+            return Generation.addedTerm(storage.log());
+        });
+    }
+
+    private long storedTerm(int member) {
+        return inStorage(
+                member,
+                storage -> storage.restored(GroupIds.idOf(GROUP)).hardState().term());
+    }
+
+    private long inStorage(int member, ToLongFunction<NodeStorage> action) {
+        NodeStorage storage = NodeStorage.open(
+                config(member, data(member), false),
+                NodeStorage.Origin.joining(ClusterId.UNKNOWN),
+                List.of(GroupIds.idOf("other")),
+                NodeEnvironment.REAL,
+                Storage.STANDARD);
+        try {
+            return action.applyAsLong(storage);
+        } finally {
+            storage.close();
+        }
+    }
+
+    @Test
+    void aMemberThatMissedARetirementWithoutARecordJoinsTheNewGroup() {
+        deploy(true, 0, 1, 2);
+        assertEquals(write(0, "old", 70), read(2));
+        for (MusterNode node : nodes.values()) {
+            Await.until("it has run", () -> node.glance("other").appliedIndex() > 1);
+        }
+        stopAll();
+        assertEquals(retireWithoutRecord(0), retireWithoutRecord(1));
+        deploy(true, 0, 1);
+        List<String> fresh = write(0, "new", 3);
+        assertEquals(fresh, read(1));
+
+        start(2, data(2), true);
+        assertEquals(fresh, read(2));
+        assertTrue(Files.exists(data(2).resolve("superseded-1")));
+    }
+
+    @Test
+    void aNodeWithoutTheGroupFollowsTheGenerationOfARecovery() {
+        voters = 1;
+        deploy(true, 0);
+        write(0, "old", 1);
+        stopAll();
+        DataDirectory.at(data(0)).unsafeNewCluster("n0 goes on alone");
+        long successor = Generation.successorTerm(storedTerm(0));
+        assertEquals(successor, retireWithoutRecord(0));
+
+        deploy(false, 0);
+        stopAll();
+        assertEquals(successor, storedTerm(0));
     }
 
     @Test
