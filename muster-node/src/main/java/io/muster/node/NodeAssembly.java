@@ -370,6 +370,10 @@ public final class NodeAssembly {
             NodeMetadataWriter metadata = new NodeMetadataWriter(storage.metadata(), environment);
             PeerAdmission peerAdmission =
                     new PeerAdmission(config, commands(), serviceCommands(), metadata, environment);
+            if (!config.client() && !config.membership().witness()) {
+                MovedState build = new MovedState(config, storage, outlines, handlers, ids);
+                peerAdmission.comparePlaces(build.places(), build::checkAgainst);
+            }
             peerAdmission.peerRegistry().serveRecords(requests);
             peerAdmission.peerRegistry().share(metrics.telemetry().heapBudget());
             CopyPause pause = metrics.telemetry().copyPause();

@@ -34,6 +34,7 @@ import java.util.Set;
  * @param traits what it knows of its cluster's origin
  * @param groupTerms terms by group id. In the response to a probe, those of its groups that have begun again or were
  *     recovered; otherwise those of the stored groups that its build lacks
+ * @param places the id of the group in which its build keeps each bean or state machine, by the hash of its name
  */
 public record HandshakeInfo(
         long directoryId,
@@ -55,7 +56,8 @@ public record HandshakeInfo(
         int level,
         long heapUnit,
         ClusterTraits traits,
-        Map<Integer, Long> groupTerms) {
+        Map<Integer, Long> groupTerms,
+        Map<Integer, Long> places) {
     /**
      * The maximum number of replicated command types that a node lists as supported in its handshake. The list must fit
      * in the handshake frame.
@@ -176,6 +178,7 @@ public record HandshakeInfo(
         incarnations = List.copyOf(incarnations);
         commands = Set.copyOf(commands);
         groupTerms = Map.copyOf(groupTerms);
+        places = Map.copyOf(places);
         int chars = address.length() + members.stream().mapToInt(String::length).sum();
         if (starts < 0
                 || leaderRank < 0
@@ -233,6 +236,7 @@ public record HandshakeInfo(
                 level,
                 0,
                 ClusterTraits.NONE,
+                Map.of(),
                 Map.of());
     }
 }

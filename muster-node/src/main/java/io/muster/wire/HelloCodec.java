@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * |length|93|CC 01|CE crc| map {min, max, cluster (bin 16), name, node, key, inc, lane, to, maxFrame, maxEntry,
  *                                beat, election, schema, format, data, starts, at, leads, wish, knows, members,
  *                                voters, witness, yours, labels, lives, commands (bin, 4 bytes each),
- *                                requests, clock, level, heap, traits, terms (bin, 4 + 8 bytes each)}
+ *                                requests, clock, level, heap, traits, terms, places (bin, 4 + 8 bytes each)}
  * </pre>
  *
  * <p>{@code crc} is the CRC32C of the map. {@code to} and all keys from {@code beat} on are optional.
@@ -99,6 +99,7 @@ public final class HelloCodec {
                 + (info.traits().bits() != 0 ? 1 : 0)
                 + (info.peerDirectoryId() != 0 ? 1 : 0)
                 + (info.groupTerms().isEmpty() ? 0 : 1)
+                + (info.places().isEmpty() ? 0 : 1)
                 + (info.labels().isEmpty() ? 0 : 1)
                 + (info.incarnations().isEmpty() ? 0 : 1)
                 + (info.commands().isEmpty() ? 0 : 1);
@@ -155,13 +156,16 @@ public final class HelloCodec {
         if (info.traits().bits() != 0) {
             put(packer, "traits", info.traits().bits());
         }
-        if (!info.groupTerms().isEmpty()) {
-            ByteBuffer terms =
-                    ByteBuffer.allocate(TERM_BYTES * info.groupTerms().size());
-            new TreeMap<>(info.groupTerms())
-                    .forEach((group, term) -> terms.putInt(group).putLong(term));
-            packer.string("terms");
-            packer.binary(terms.array());
+        put(packer, "terms", info.groupTerms());
+        put(packer, "places", info.places());
+    }
+
+    private static void put(Packer packer, String key, Map<Integer, Long> values) {
+        if (!values.isEmpty()) {
+            ByteBuffer pairs = ByteBuffer.allocate(TERM_BYTES * values.size());
+            new TreeMap<>(values).forEach((id, value) -> pairs.putInt(id).putLong(value));
+            packer.string(key);
+            packer.binary(pairs.array());
         }
     }
 
@@ -244,7 +248,7 @@ public final class HelloCodec {
                 case "name", "node", "to", "at" -> fields.put(key, in.string());
                 case "cluster" -> fields.put(key, cluster(in.binary()));
                 case "commands" -> fields.put(key, numbers(in.binary()));
-                case "terms" -> fields.put(key, terms(in.binary()));
+                case "terms", "places" -> fields.put(key, terms(in.binary()));
                 default -> in.skip();
             }
         }
@@ -329,7 +333,8 @@ public final class HelloCodec {
                 count(fields, "level"),
                 Math.max(0, (long) fields.getOrDefault("heap", 0L)),
                 ClusterTraits.of((long) fields.getOrDefault("traits", 0L)),
-                (Map<Integer, Long>) fields.getOrDefault("terms", Map.of()));
+                (Map<Integer, Long>) fields.getOrDefault("terms", Map.of()),
+                (Map<Integer, Long>) fields.getOrDefault("places", Map.of()));
     }
 
     private static int count(Map<String, Object> fields, String key) {

@@ -2,20 +2,25 @@ package io.muster.cdi.release;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Dropped;
 import io.muster.cdi.Cluster;
 import io.muster.cdi.Replicated;
+import io.muster.cdi.Warnings;
 import io.muster.cdi.Write;
 import io.muster.cdi.service.ServiceRuntime;
 import io.muster.service.management.internal.ApiRequest;
 import io.muster.service.management.internal.ApiResponse;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -140,6 +145,31 @@ class MovedBeanTest {
         cluster.await(3, () -> cluster.on(3, InDefault.class).level() == 40);
         assertRefused("its state is in group 'default'", 3, InOwn.class, Visits.class);
         assertEquals(41, cluster.on(1, InDefault.class).receive(1));
+    }
+
+    @Test
+    void aRolloutThatReplacesTheNodesByEmptyOnesStopsAtTheFirst() throws IOException {
+        fill(3, InOwn.class, Visits.class);
+        cluster.await(3, () -> cluster.on(3, InOwn.class).level() == 40);
+        cluster.stop(3);
+        Files.move(directory.resolve("n3"), directory.resolve("discarded"));
+        for (Class<?> moved : List.of(InRenamed.class, InDefault.class)) {
+            try (Warnings warnings = new Warnings()) {
+                cluster.start(3, moved, Visits.class);
+                cluster.await(3, () -> !warnings.with("MUSTER-0616 Stock would start empty")
+                        .isEmpty());
+                assertFalse(cluster.status(3).ready());
+                cluster.stop(3);
+            }
+        }
+        cluster.deploy(3, InOwn.class, Visits.class);
+        assertEquals(41, cluster.on(3, InOwn.class).receive(1));
+
+        cluster.stop(3);
+        Files.move(directory.resolve("n3"), directory.resolve("discarded-again"));
+        cluster.properties.put("muster.groups.retired", "stock");
+        cluster.start(3, InRenamed.class, Visits.class);
+        assertEquals(1, cluster.on(3, Visits.class).add());
     }
 
     @Test

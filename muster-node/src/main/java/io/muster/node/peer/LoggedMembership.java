@@ -39,6 +39,11 @@ record LoggedMembership(
                 && all.stream().noneMatch(each -> each.membership().members().isEmpty());
     }
 
+    /** Returns whether any group has more than the first entry, which an empty node may write itself. */
+    boolean hasData() {
+        return groups.get().stream().anyMatch(each -> each.last() > 1);
+    }
+
     /** Returns whether this node knows the members of at least one Raft group. */
     boolean knowsAnyGroup() {
         return groups.get().stream()

@@ -28,7 +28,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,8 @@ public final class PeerAdmission implements HandshakePolicy {
     private Supplier<Map<Integer, Long>> established = Map::of;
     private Supplier<Map<Integer, Long>> unused = Map::of;
     private Consumer<Map<Integer, Long>> unusedElsewhere = terms -> {};
+    private Map<Integer, Long> places = Map.of();
+    private Function<Map<Integer, Long>, @Nullable String> moved = theirs -> null;
     private final RemovalNotice removal = new RemovalNotice();
     private final boolean temporary;
     private final Map<Long, String> moves = new TreeMap<>();
@@ -114,6 +118,18 @@ public final class PeerAdmission implements HandshakePolicy {
         unusedElsewhere = receiver;
     }
 
+    /**
+     * Sets {@link HandshakeInfo#places}, and the function that tells why those of a peer do not fit this build. Must be
+     * called before the first handshake.
+     */
+    public void comparePlaces(Map<Integer, Long> own, Function<Map<Integer, Long>, @Nullable String> check) {
+        // They take the space that the commands leave in the frame. Each is as long as three commands.
+        places = own.entrySet().stream()
+                .limit((HandshakeInfo.COMMANDS_MAX - peerRegistry.commands().size()) / 3)
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        moved = check;
+    }
+
     @Override
     public HandshakeInfo info(long peer, @Nullable Hello theirs) {
         NodeMetadata own = metadata.current();
@@ -141,7 +157,8 @@ public final class PeerAdmission implements HandshakePolicy {
                 FormatNumber.PREVIOUS,
                 isProbeReply ? 0 : peerRegistry.heap().ownUnit(),
                 own.traits(),
-                (isProbeReply ? established : unused).get());
+                (isProbeReply ? established : unused).get(),
+                isProbeReply ? Map.of() : places);
     }
 
     /**
@@ -214,6 +231,11 @@ public final class PeerAdmission implements HandshakePolicy {
     public @Nullable Refusal admit(Hello theirs, boolean present) {
         if (theirs.info().directoryId() == 0) {
             return null;
+        }
+        // A node with data has compared the build with its own record.
+        String misplaced = logs.hasData() ? null : moved.apply(theirs.info().places());
+        if (misplaced != null) {
+            return new Refusal(DisconnectReason.WRONG_SCHEMA, misplaced);
         }
         Refusal refusal = decide(theirs, present);
         if (refusal == null || refusal.reason() == DisconnectReason.OTHER_DATA) {

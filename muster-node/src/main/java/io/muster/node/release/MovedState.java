@@ -4,6 +4,7 @@ import io.muster.Backup;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.codes.NodeCodes;
+import io.muster.node.storage.Generation;
 import io.muster.node.storage.GroupIds;
 import io.muster.node.storage.NodeStorage;
 import io.muster.release.CodeOutline;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * would start empty there, and no trial would notice that.
  *
  * <p>The {@link OutlineFile} tells what each stored group holds. It has only the name of a group that comes from a
- * backup or has a plain handler. A build that lacks such a group and adds another is assumed to have renamed it.
+ * backup or has a plain handler. A build that lacks such a group and adds another is refused, because a rename cannot
+ * be ruled out. A node without data compares its build with those of the members.
  */
 public final class MovedState {
     private final MusterConfig config;
@@ -30,6 +32,7 @@ public final class MovedState {
     private final OutlineFile outlines;
     private final Map<String, CommandHandler> handlers;
     private final Map<String, Integer> ids;
+    private final Map<String, CodeOutline> built = new TreeMap<>();
 
     /** Prepares the check. {@code ids} holds the id of each group of the build. */
     public MovedState(
@@ -76,13 +79,50 @@ public final class MovedState {
         return null;
     }
 
+    /** Returns the id of the group of each bean or state machine, by the hash of its name. */
+    public Map<Integer, Long> places() {
+        Map<Integer, Long> places = new TreeMap<>();
+        Set<Integer> ambiguous = new TreeSet<>();
+        ids.forEach((group, id) -> holders(own(keepsState(group) ? group : null))
+                .keySet()
+                .forEach(holder -> {
+                    // One type of state machine can have several groups.
+                    if (places.put(holder.hashCode(), (long) id) != null) {
+                        ambiguous.add(holder.hashCode());
+                    }
+                }));
+        places.keySet().removeAll(ambiguous);
+        return places;
+    }
+
+    /** Like {@link #check}, but compares the build with the {@link #places} of a member instead of with stored data. */
+    public @Nullable String checkAgainst(Map<Integer, Long> theirs) {
+        for (String group : ids.keySet()) {
+            CodeOutline now = own(keepsState(group) ? group : null);
+            for (String holder : holders(now).keySet()) {
+                int from = theirs.getOrDefault(holder.hashCode(), 0L).intValue();
+                boolean stays = ids.entrySet().stream()
+                        .anyMatch(each -> each.getValue() == from
+                                && holders(own(each.getKey())).containsKey(holder));
+                if (from != 0
+                        && !stays
+                        && !givesUp(now, holder, from)
+                        && config.storage().retired().stream().noneMatch(name -> GroupIds.idOf(name) == from)) {
+                    return NodeCodes.STATE_MOVED + " " + describe(holder, now, from, null, group);
+                }
+            }
+        }
+        return null;
+    }
+
     /** Deletes the groups that a refused start has created, which would block the compaction of the log. */
     public void forgetNewGroups() {
         ids.forEach((name, id) -> {
             // A group that this node has never started holds no vote.
+            long term = storage.log().restored(id).hardState().term();
             if (keepsState(name)
                     && !hasRun(id)
-                    && storage.log().restored(id).hardState().term() <= 1
+                    && (term <= 1 || term == Generation.addedTerm(storage.log()))
                     && outlines.name(id) == null) {
                 storage.log().forget(id);
             }
@@ -129,7 +169,9 @@ public final class MovedState {
     }
 
     private @Nullable CodeOutline own(@Nullable String group) {
-        return group == null ? null : CodeOutline.of(Objects.requireNonNull(handlers.get(group)));
+        return group == null
+                ? null
+                : built.computeIfAbsent(group, name -> CodeOutline.of(Objects.requireNonNull(handlers.get(name))));
     }
 
     private static Map<String, List<String>> holders(@Nullable CodeOutline outline) {
@@ -164,12 +206,7 @@ public final class MovedState {
             // Equal members reveal a class that was renamed in the same build.
             if ((gone.containsKey(holder.getKey()) || gone.containsValue(holder.getValue()))
                     && !givesUp(now, holder.getKey(), from)) {
-                boolean isDefault = from == GroupIds.idOf(MusterNode.DEFAULT_GROUP);
-                return describe(
-                        holder.getKey(),
-                        !Objects.requireNonNull(now).offers(""),
-                        isDefault ? MusterNode.DEFAULT_GROUP : name,
-                        to);
+                return describe(holder.getKey(), now, from, name, to);
             }
         }
         return null;
@@ -179,7 +216,10 @@ public final class MovedState {
         return outline != null && outline.groupsGivenUp(bean).anyMatch(name -> GroupIds.idOf(name) == group);
     }
 
-    private static String describe(String holder, boolean isBean, @Nullable String from, String to) {
+    private static String describe(
+            String holder, @Nullable CodeOutline now, int id, @Nullable String known, String to) {
+        boolean isBean = !Objects.requireNonNull(now).offers("");
+        String from = id == GroupIds.idOf(MusterNode.DEFAULT_GROUP) ? MusterNode.DEFAULT_GROUP : known;
         String name = from == null ? "NAME" : from;
         return holder + " would start empty in group '" + to + "', because its state is in "
                 + (from == null ? "the group NAME that the previous build gave it" : "group '" + from + "'")
