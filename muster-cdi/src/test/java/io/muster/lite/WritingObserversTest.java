@@ -32,9 +32,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -265,8 +268,80 @@ class WritingObserversTest {
         }
     }
 
+    /** Keeps replicated collections in containers and lambdas. */
+    @ApplicationScoped
+    public static class Nested {
+        @Inject
+        @Named("counts")
+        ReplicatedMap<String, Integer> counts;
+
+        @Inject
+        @Named("lines")
+        ReplicatedList<String> lines;
+
+        final Map<String, Map<String, Integer>> byName = new HashMap<>();
+        final Map<String, Map<String, Integer>> opened = new HashMap<>();
+        final Map<String, Map<String, Integer>> caches = new HashMap<>();
+        List<Map<String, Integer>> all = List.of();
+        Optional<List<String>> journal = Optional.empty();
+        Supplier<Map<String, Integer>> current = Map::of;
+        Consumer<String> append = line -> {};
+        Map<String, Integer> assigned = Map.of();
+
+        @PostConstruct
+        void init() {
+            Map<String, Integer> map = counts;
+            List<String> list = lines;
+            byName.put("counts", counts);
+            caches.put("counts", new HashMap<>(counts));
+            all = List.of(counts);
+            journal = Optional.of(lines);
+            current = () -> map;
+            append = list::add;
+        }
+
+        public void open() {
+            opened.put("counts", counts);
+            assigned = counts;
+        }
+
+        void assignedLater(@Observes Paid paid) {
+            assigned.clear();
+        }
+
+        void consumer(@Observes Paid paid) {
+            append.accept("paid");
+        }
+
+        void filledLater(@Observes Paid paid) {
+            opened.values().forEach(Map::clear);
+        }
+
+        void list(@Observes Paid paid) {
+            all.getFirst().put("paid", 1);
+        }
+
+        void map(@Observes Paid paid) {
+            byName.getOrDefault("counts", Map.of()).put("paid", 1);
+        }
+
+        void optional(@Observes Paid paid) {
+            journal.ifPresent(each -> each.add("paid"));
+        }
+
+        void supplier(@Observes Paid paid) {
+            current.get().put("paid", 1);
+        }
+
+        void changesOnlyContainers(@Observes Paid paid) {
+            caches.getOrDefault("counts", Map.of()).putAll(current.get());
+            byName.remove("counts");
+            opened.clear();
+        }
+    }
+
     private static final Class<?>[] REFUSED = {
-        Till.class, Points.class, Loyalty.class, Mailer.class, Aliases.class, Starts.class, Writes.class
+        Till.class, Points.class, Loyalty.class, Mailer.class, Aliases.class, Nested.class, Starts.class, Writes.class
     };
 
     private static List<String> refused(String severity) {
@@ -282,6 +357,13 @@ class WritingObserversTest {
                         "Aliases.view",
                         "Aliases.viewInField",
                         "Aliases.wrapper",
+                        "Nested.assignedLater",
+                        "Nested.consumer",
+                        "Nested.filledLater",
+                        "Nested.list",
+                        "Nested.map",
+                        "Nested.optional",
+                        "Nested.supplier",
                         "Starts.collection",
                         "Starts.entity",
                         "Starts.job",

@@ -100,7 +100,7 @@ final class TimerCheck {
     /** Visits what a method reaches. The walk knows only declared types, so the data flow follows the collections. */
     private void visit(ReceiverWalk walk, Class<?> bean, Method method) {
         walk.from(bean, method);
-        DataFlow flow = new LocalFields(bean, code, values, (type, field) -> true).flow(DataFlow.Role.OUTSIDE);
+        DataFlow flow = new LocalFields(bean, code, values, (type, field) -> true).flowAtAnyTime(bean, method);
         try {
             flow.analyze(method, bean, new HeapObject.Shared(bean, true));
         } catch (IOException | RuntimeException | LinkageError e) {

@@ -167,7 +167,7 @@ record ObserverCheck(
     }
 
     private DataFlow analyze(Observer observer) {
-        DataFlow flow = fields.apply(observer.bean()).flow(DataFlow.Role.OUTSIDE);
+        DataFlow flow = fields.apply(observer.bean()).flowAtAnyTime(observer.bean(), observer.method());
         try {
             flow.analyzeCaller(observer.method(), observer.bean(), effects);
         } catch (IOException | RuntimeException | LinkageError e) {

@@ -78,7 +78,10 @@ public final class Heap {
             loaded = loaded.or(
                     switch (object) {
                         case HeapObject.State state -> slot.startsWith(TRANSIENT) ? Value.NONE : Value.of(state);
-                        case HeapObject.Held held -> Value.of(held);
+                        case HeapObject.Held held ->
+                            content.has(HeapObject.Service.class)
+                                    ? Value.of(held).or(Value.of(new HeapObject.Service()))
+                                    : Value.of(held);
                         case HeapObject.Given given -> part(given, slot, content);
                         // An injected Instance or collection is modeled as the same object as its elements.
                         case HeapObject.Shared shared -> slot.equals(ELEMENTS) ? Value.of(shared) : content;

@@ -205,6 +205,34 @@ public final class LocalFields {
         return new DataFlow(application, this, role, new Heap());
     }
 
+    /**
+     * Returns an analysis for a method that may run at any time. Its heap holds what other methods store in the fields
+     * of the beans that the method uses, so that it finds a replicated collection in a container or a lambda.
+     */
+    public DataFlow flowAtAnyTime(Class<?> bean, Method method) {
+        collect(new Heap(), bean, method);
+        Heap heap = new Heap();
+        for (Class<?> type : List.copyOf(used)) {
+            initializers(type).forEach(each -> collect(heap, type, each));
+            if (hierarchy(type)
+                    .flatMap(each -> ClassFile.find(each).stream())
+                    .flatMap(file -> file.references().stream())
+                    .anyMatch(name -> name.startsWith("io.muster.service.collection."))) {
+                methods(type).forEach(each -> collect(heap, type, each));
+            }
+        }
+        return new DataFlow(application, this, DataFlow.Role.OUTSIDE, heap);
+    }
+
+    private void collect(Heap heap, Class<?> type, Executable method) {
+        try {
+            new DataFlow(application, this, DataFlow.Role.OUTSIDE, heap)
+                    .analyze(method, type, new HeapObject.Shared(type, true));
+        } catch (IOException | RuntimeException | LinkageError e) {
+            // The stores that were found so far count.
+        }
+    }
+
     /** Returns the analysis of the constructor and the initializers of the replicated bean, with its state. */
     public DataFlow construction() throws IOException {
         DataFlow flow = flow(DataFlow.Role.OUTSIDE);
