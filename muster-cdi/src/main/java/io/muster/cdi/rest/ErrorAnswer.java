@@ -1,5 +1,6 @@
 package io.muster.cdi.rest;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
 import io.muster.CommandRejectedException;
@@ -102,7 +103,8 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
     static boolean isHidden(MusterException failure) {
         return HttpStatus.of(failure) == SERVER_ERROR
                 || failure.getCause() != null
-                || failure.getSuppressed().length > 0
+                // The text of a receipt is fixed, although Fault Tolerance adds its earlier attempts to it.
+                || (failure.getSuppressed().length > 0 && !(failure instanceof AlreadyAppliedException))
                 || QUOTING.contains(failure.code())
                 || (failure instanceof CommandRejectedException rejected
                         && rejected.reason() == CommandRejectedException.Reason.NOT_ENCODABLE);

@@ -13,9 +13,9 @@ final class HiddenFailures {
 
     private HiddenFailures() {}
 
-    /** Logs the body that an answer had before {@link ErrorAnswer#afterWrites} changed its status. */
-    static void logReplaced(int status, String body) {
-        LOG.log(Level.WARNING, "a request that has written was answered with status " + status + " for " + body);
+    /** Logs an answer that {@link ErrorAnswer#afterWrites} has replaced. The node has reported the reason itself. */
+    static void logReplaced(ErrorAnswer answer) {
+        LOG.log(Level.DEBUG, "a request was answered with status " + answer.status() + " and " + answer.body());
     }
 
     static void log(MusterException failure) {

@@ -130,7 +130,7 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
                 && response.getEntity() instanceof String body) {
             // Not in the mapper, which may run on a thread that belongs to no request.
             ErrorAnswer.afterWrites(response.getStatus(), body, writes.withKey(), writes.withoutKey())
-                    .ifPresent(answer -> replace(response, body, answer));
+                    .ifPresent(answer -> replace(response, answer));
         }
         Object known = request.getProperty(PROPERTY);
         if (carrier == MusterConfig.SessionText.OFF || known == null) {
@@ -147,9 +147,9 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
         }
     }
 
-    private static void replace(ContainerResponseContext response, String body, ErrorAnswer answer) {
+    private static void replace(ContainerResponseContext response, ErrorAnswer answer) {
         if (answer.status() != response.getStatus()) {
-            HiddenFailures.logReplaced(answer.status(), body);
+            HiddenFailures.logReplaced(answer);
             response.setStatus(answer.status());
             List.of("Retry-After", "Muster-Leader", "Muster-Command-Id").forEach(response.getHeaders()::remove);
         }

@@ -232,4 +232,11 @@ class ErrorAnswerTest {
         assertEquals("409 PARTIAL", afterWrites(new IdempotencyConflictException("k", null), request));
         assertEquals("504 UNKNOWN", afterWrites(new CommandTimeoutException("no reply", null), request));
     }
+
+    @Test
+    void aReceiptKeepsItsTextAfterEarlierAttempts() {
+        MusterException receipt = new AlreadyAppliedException(ID);
+        receipt.addSuppressed(new IllegalStateException("secret"));
+        assertEquals(ErrorAnswer.of(new AlreadyAppliedException(ID)), ErrorAnswer.of(receipt));
+    }
 }
