@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.IdempotencyConflictException;
+import io.muster.cdi.KeyedInterceptor.Keyed;
 import io.muster.cdi.service.ServiceRuntime;
 import io.muster.service.Services;
 import io.muster.service.entity.EntityContext;
@@ -94,20 +95,6 @@ class GeneratedBlocksTest {
     private record Request(int number, Form form, List<Step> steps) {
         String target(String user, int step) {
             return user + "-" + number + "-" + step;
-        }
-    }
-
-    @InterceptorBinding
-    @Retention(RetentionPolicy.RUNTIME)
-    public @interface Keyed {}
-
-    @Keyed
-    @Interceptor
-    @Priority(Interceptor.Priority.APPLICATION)
-    public static class KeyedInterceptor {
-        @AroundInvoke
-        Object around(InvocationContext call) throws Exception {
-            return CallOptions.key((String) call.getParameters()[0]).call(call::proceed);
         }
     }
 

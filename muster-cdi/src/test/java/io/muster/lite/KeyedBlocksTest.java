@@ -7,19 +7,14 @@ import io.muster.MusterException;
 import io.muster.cdi.Bulk;
 import io.muster.cdi.CallOptions;
 import io.muster.cdi.DeterminismReviewed;
+import io.muster.cdi.KeyedInterceptor;
+import io.muster.cdi.KeyedInterceptor.Keyed;
 import io.muster.cdi.Replicated;
 import io.muster.service.collection.ReplicatedCounter;
 import io.smallrye.mutiny.Uni;
-import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
-import jakarta.interceptor.AroundInvoke;
-import jakarta.interceptor.Interceptor;
-import jakarta.interceptor.InterceptorBinding;
-import jakarta.interceptor.InvocationContext;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -56,20 +51,6 @@ class KeyedBlocksTest {
 
         public CompletionStage<Integer> paid() {
             return CompletableFuture.completedFuture(paid);
-        }
-    }
-
-    @InterceptorBinding
-    @Retention(RetentionPolicy.RUNTIME)
-    public @interface Keyed {}
-
-    @Keyed
-    @Interceptor
-    @Priority(Interceptor.Priority.APPLICATION)
-    public static class KeyedInterceptor {
-        @AroundInvoke
-        Object around(InvocationContext call) throws Exception {
-            return CallOptions.optionalKey((String) call.getParameters()[0]).call(call::proceed);
         }
     }
 

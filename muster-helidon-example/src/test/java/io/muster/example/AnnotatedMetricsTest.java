@@ -3,27 +3,20 @@ package io.muster.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.helidon.microprofile.config.ConfigCdiExtension;
 import io.helidon.microprofile.metrics.MetricsCdiExtension;
-import io.helidon.microprofile.server.JaxRsCdiExtension;
-import io.helidon.microprofile.server.ServerCdiExtension;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
-import io.muster.cdi.extension.MusterExtension;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.se.SeContainer;
-import jakarta.enterprise.inject.se.SeContainerInitializer;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.annotation.Counted;
 import org.eclipse.microprofile.metrics.annotation.Timed;
-import org.glassfish.jersey.ext.cdi1x.internal.CdiComponentProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,36 +91,15 @@ class AnnotatedMetricsTest {
         }
     }
 
-    /** Helidon has one container and one registry for each JVM, so the checks run in a process of their own. */
     @Test
     void callsCountOnceAndUnderTheStandardNames(@TempDir Path directory) throws IOException, InterruptedException {
-        Commands.require(
-                directory,
-                directory.resolve("output.log"),
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "-Dmp.initializer.allow=true",
-                        "-Dserver.port=0",
-                        "-Dmuster.preset=testing",
-                        "-Dmuster.node.id=n1",
-                        "-Dmuster.node.port=0",
-                        "-Dmuster.data.dir=memory:",
-                        AnnotatedMetricsTest.class.getName()));
+        HelidonProcess.run(directory, AnnotatedMetricsTest.class);
     }
 
     @SuppressWarnings("unchecked") // generic array of extension classes
     public static void main(String[] arguments) {
-        try (SeContainer container = SeContainerInitializer.newInstance()
-                .disableDiscovery()
-                .addExtensions(
-                        ConfigCdiExtension.class,
-                        ServerCdiExtension.class,
-                        JaxRsCdiExtension.class,
-                        CdiComponentProvider.class,
-                        MetricsCdiExtension.class,
-                        MusterExtension.class)
+        try (SeContainer container = HelidonProcess.container()
+                .addExtensions(MetricsCdiExtension.class)
                 .addBeanClasses(Local.class, Shared.class, Helper.class, Outer.class)
                 .initialize()) {
             MetricRegistry registry = container.select(MetricRegistry.class).get();

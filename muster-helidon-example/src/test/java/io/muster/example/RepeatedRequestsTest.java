@@ -4,14 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.helidon.microprofile.config.ConfigCdiExtension;
-import io.helidon.microprofile.server.JaxRsCdiExtension;
 import io.helidon.microprofile.server.ServerCdiExtension;
 import io.muster.NoQuorumException;
 import io.muster.cdi.CallOptions;
 import io.muster.cdi.IdempotentWrite;
 import io.muster.cdi.Replicated;
-import io.muster.cdi.extension.MusterExtension;
 import io.muster.json.Json;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedMap;
@@ -20,7 +17,6 @@ import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.se.SeContainer;
-import jakarta.enterprise.inject.se.SeContainerInitializer;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import jakarta.interceptor.AroundInvoke;
@@ -52,7 +48,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
-import org.glassfish.jersey.ext.cdi1x.internal.CdiComponentProvider;
 import org.glassfish.jersey.weld.se.WeldRequestScope;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -339,37 +334,13 @@ class RepeatedRequestsTest {
         throw new NoQuorumException("no leader after " + after, Duration.ofSeconds(1), null);
     }
 
-    /** Helidon has one container for each JVM, so the checks run in a process of their own. */
     @Test
     void onHelidon(@TempDir java.nio.file.Path directory) throws IOException, InterruptedException {
-        Commands.require(
-                directory,
-                directory.resolve("output.log"),
-                List.of(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "-Dmp.initializer.allow=true",
-                        "-Dserver.port=0",
-                        "-Dmuster.preset=testing",
-                        "-Dmuster.node.id=n1",
-                        "-Dmuster.node.port=0",
-                        "-Dmuster.data.dir=memory:",
-                        "-Dmuster.write.timeout=60s",
-                        "-Dmuster.read.timeout=60s",
-                        RepeatedRequestsTest.class.getName()));
+        HelidonProcess.run(directory, RepeatedRequestsTest.class);
     }
 
-    @SuppressWarnings("unchecked") // generic array of extension classes
     public static void main(String[] arguments) {
-        try (SeContainer container = SeContainerInitializer.newInstance()
-                .disableDiscovery()
-                .addExtensions(
-                        ConfigCdiExtension.class,
-                        ServerCdiExtension.class,
-                        JaxRsCdiExtension.class,
-                        CdiComponentProvider.class,
-                        MusterExtension.class)
+        try (SeContainer container = HelidonProcess.container()
                 .addBeanClasses(Till.class, Once.class, Plain.class, Users.class, OtherThread.class)
                 .addBeanClasses(WeldRequestScope.class, Audit.class, SecondAttempt.class)
                 .initialize()) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.AlreadyAppliedException;
 import io.muster.ApplyContext;
 import io.muster.Consistency;
 import io.muster.Group;
@@ -51,6 +52,7 @@ class ErasureTest {
 
     private final Map<String, Services> services = new TreeMap<>();
     private Supplier<CommandHandler> machine = () -> TypedStateMachine.of(new Echo());
+    private String keyBytes = "64MiB";
     private SimNodes sim;
 
     /** Counts its commands, and returns each as its result. */
@@ -71,6 +73,7 @@ class ErasureTest {
         sim = SimNodes.builder(seed)
                 .nodes(3)
                 .properties(keys)
+                .property("muster.idempotency.max-bytes", keyBytes)
                 .property("muster.election-timeout", "1s")
                 .property("muster.heartbeat-interval", "250ms")
                 .groups(id -> {
@@ -201,6 +204,32 @@ class ErasureTest {
             writes.add(sim.node("n1").group(SUM).writeAsync("load", WAIT));
             sim.runFor(Duration.ofMillis(100));
         }
+    }
+
+    @Test
+    void aReceiptHoldsNeitherKeyNorResultAndOutlastsAnErasure() {
+        keyBytes = "16384";
+        start(1, false);
+        WriteOptions first = WriteOptions.of(WAIT).withIdempotencyKey("key-of-ada");
+        Group group = sim.node("n1").group(SUM);
+        group.writeAll(List.of("result-of-ada"), first);
+        sim.jump(Duration.ofMinutes(11));
+        sim.runFor(Duration.ofSeconds(5));
+        assertFalse(filesWith("result-of-ada", "n1").isEmpty());
+        int written = 1;
+        while (erase().holders().stream().noneMatch(holder -> holder.what().startsWith("hashes of idempotency keys"))) {
+            assertTrue(written < 200, "no result has shrunk");
+            for (int i = 0; i < 10; i++) {
+                group.writeAll(List.of("x".repeat(200)), WriteOptions.of(WAIT).withIdempotencyKey("k" + written++));
+            }
+        }
+        assertEquals(List.of(), filesWith("-of-ada", "n1", "n2", "n3"));
+
+        sim.ids().forEach(sim::restart);
+        sim.runFor(Duration.ofSeconds(5));
+        Group restarted = sim.node("n1").group(SUM);
+        assertThrows(AlreadyAppliedException.class, () -> restarted.writeAll(List.of("result-of-ada"), first));
+        assertEquals(written, count());
     }
 
     @Test

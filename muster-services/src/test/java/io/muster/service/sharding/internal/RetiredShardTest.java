@@ -59,6 +59,26 @@ class RetiredShardTest {
         }
     }
 
+    /** Such a node gets no heartbeat of the successor, only the report that it is no member. */
+    @Test
+    void aHolderThatTheSuccessorHasLeftOutSetsItsReplicaAside() {
+        try (PlacedCluster cluster = clusterWithItem(3)) {
+            String absent = cluster.status().shards().getFirst().replicas().getFirst();
+            cluster.sim.stop(absent);
+            retireAndBringBack(cluster, new ArrayList<>(cluster.running()));
+            cluster.sim.runUntil(
+                    "other holders",
+                    PlacedCluster.TIMEOUT.multipliedBy(4),
+                    () -> cluster.sim.node(cluster.sim.leader(SHARD)).glance(SHARD).members().stream()
+                            .noneMatch(member -> member.id().equals(absent)));
+
+            cluster.sim.restart(absent);
+            cluster.sim.runFor(PlacedCluster.SECOND.multipliedBy(5));
+            ClusterStatus halted = cluster.sim.node(absent).glance(SHARD);
+            assertTrue(String.valueOf(halted.reason()).contains("MUSTER-0210"), halted::toString);
+        }
+    }
+
     @Test
     void oneNodeCannotRetireItWhetherOrNotItIsAHolder() {
         try (PlacedCluster cluster = clusterWithItem(7)) {
