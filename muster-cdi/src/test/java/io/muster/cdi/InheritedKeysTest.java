@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandId;
 import io.muster.IdempotencyConflictException;
+import io.muster.Outcome;
 import io.muster.cdi.service.ServiceRuntime;
+import io.muster.options.KeyClaim;
+import io.muster.options.RequestWrites;
 import io.muster.testing.scale.Timeouts;
 import io.smallrye.mutiny.Uni;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -155,6 +158,32 @@ class InheritedKeysTest {
         assertEquals(2, till.paid("l"));
         assertThrows(IdempotencyConflictException.class, () -> CallOptions.key("l")
                 .run(() -> INNER.run(() -> till.pay("l", 2))));
+    }
+
+    @Test
+    void aRequestWithoutAKeyRepeatsOnlyAWriteThatHasChangedNothing() {
+        RequestWrites request = new RequestWrites();
+        request.takeKeyFrom(() -> null);
+        KeyClaim claim = request.claim();
+        claim.take("Till.pay");
+        assertTrue(claim.giveBack(Outcome.DEFINITE));
+        claim.take("Till.pay");
+        claim.giveBack(Outcome.UNKNOWN);
+        assertThrows(IllegalStateException.class, () -> claim.take("Till.pay"));
+    }
+
+    @Test
+    void aRetryWithoutADelayKeepsTheKey() {
+        assertPaysOnce("again", () -> {
+            AtomicBoolean failed = new AtomicBoolean();
+            return await(CallOptions.key("again").call(() -> till.paidUni("again")
+                    .chain(() -> failed.getAndSet(true)
+                            ? till.payUni("again")
+                            : Uni.createFrom().<Integer>failure(new IllegalStateException("the first attempt")))
+                    .onFailure()
+                    .retry()
+                    .atMost(1)));
+        });
     }
 
     @Test

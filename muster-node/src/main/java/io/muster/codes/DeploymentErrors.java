@@ -59,6 +59,7 @@ public final class DeploymentErrors {
     public static final String NO_WRITE = "MUSTER-1157";
     public static final String NO_RESOURCE_METHOD = "MUSTER-1158";
     public static final String REQUEST_UNSEEN = "MUSTER-1159";
+    public static final String DRAWN_KEY = "MUSTER-1161";
     public static final String APPLY_BATCH_SIGNATURE = "MUSTER-1602";
     public static final String APPLY_BATCH_WRITES = "MUSTER-1603";
     public static final String MIGRATION = "MUSTER-1604";

@@ -171,8 +171,9 @@ public final class WriteInvocation {
         if (failure.outcome() == Outcome.UNKNOWN) {
             ambiguous = true;
         }
-        Outcome outcome =
-                failure.outcome() == Outcome.DEFINITE && (ambiguous || overlapped) ? Outcome.UNKNOWN : failure.outcome();
+        Outcome outcome = failure.outcome() == Outcome.DEFINITE && (ambiguous || overlapped)
+                ? Outcome.UNKNOWN
+                : failure.outcome();
         if (claim != null && taken && claim.giveBack(outcome)) {
             taken = false;
         }

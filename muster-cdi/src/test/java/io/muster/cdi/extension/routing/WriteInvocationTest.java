@@ -8,6 +8,7 @@ import io.muster.CommandId;
 import io.muster.CommandTimeoutException;
 import io.muster.Group;
 import io.muster.cdi.CallOptions;
+import io.muster.options.OptionScope;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class WriteInvocationTest {
             getClass().getClassLoader(), new Class<?>[] {Group.class}, (proxy, method, none) -> new CommandId(1, 1));
 
     private WriteInvocation send() {
-        WriteInvocation write = WriteInvocation.ofBulk(Duration.ofSeconds(1));
+        WriteInvocation write = new WriteInvocation(OptionScope.current(), "Bulk.commit()", Duration.ofSeconds(1));
         assertEquals("k", write.options(group, true).idempotencyKey());
         return write;
     }

@@ -7,6 +7,7 @@ import io.muster.bytecode.MethodBody.Instruction;
 import io.muster.cdi.CallOptions;
 import io.muster.cdi.IdempotentWrite;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.ResourceMethods;
 import io.muster.cdi.extension.model.Roles;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.validation.flow.BeanEffects;
@@ -113,7 +114,9 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
         if (!(method instanceof Method named)) {
             return;
         }
-        if (repeatable && has(RETRY) && !has(IdempotentWrite.class.getName())) {
+        // Every attempt in such a request has the request's key, or else KeyedBlockCheck reports it.
+        boolean inRequest = has(IdempotentWrite.class.getName()) && ResourceMethods.contains(type, named);
+        if (repeatable && has(RETRY) && !inRequest) {
             warn.accept(
                     DeploymentWarnings.RETRIED_WRITE,
                     "has @Retry and calls the write " + callee
@@ -121,8 +124,8 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                             + " @Retry and @Timeout to the write, or call it inside CallOptions.key(key) with a key"
                             + " that is a parameter of this method");
         }
-        if (call.effect().write()) {
-            List<Site> path = call.site().path();
+        List<Site> path = call.site().path();
+        if (call.effect().write() && !(inRequest && new OptionBlocks(flow.sites()).innermost(path) < 0)) {
             // A key around the whole pipeline is gone when a later attempt begins on another thread.
             IntStream.range(0, path.size() - 1)
                     .filter(at -> !hasKey(flow, path.subList(at + 1, path.size())))
@@ -151,7 +154,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
     }
 
     /** Returns whether a step is an operator of Mutiny whose callback a later {@code retry()} runs again. */
-    private static boolean isResubscribed(DataFlow flow, Site step) {
+    static boolean isResubscribed(DataFlow flow, Site step) {
         Set<HeapObject> pipeline = new HashSet<>();
         for (JdkModel.Call operator : flow.trace().operators) {
             boolean follows = Stream.concat(Stream.of(operator.receiver()), operator.arguments().stream())

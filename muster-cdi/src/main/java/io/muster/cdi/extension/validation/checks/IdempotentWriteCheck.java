@@ -3,9 +3,11 @@ package io.muster.cdi.extension.validation.checks;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.cdi.IdempotentWrite;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Overrides;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ResourceMethods;
+import io.muster.cdi.extension.model.Roles;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.validation.flow.BeanEffects;
 import io.muster.cdi.extension.validation.flow.CallChain;
@@ -15,6 +17,7 @@ import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.InjectedValues;
 import io.muster.cdi.extension.validation.flow.LocalFields;
 import io.muster.codes.DeploymentErrors;
+import jakarta.enterprise.event.ObservesAsync;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.interceptor.Interceptor;
 import java.io.IOException;
@@ -121,7 +124,11 @@ record IdempotentWriteCheck(
             flow.analyzeCaller(method, type, effects);
             // Quarkus passes the request on to the callbacks of Mutiny and of its managed executors.
             boolean propagates = container.getClass().getName().startsWith("io.quarkus.");
-            new KeyedBlockCheck(flow, where(type, method), true, propagates, Severity.HAZARD, problems).run();
+            var block = new KeyedBlockCheck(flow, where(type, method), true, propagates, Severity.HAZARD, problems);
+            block.run();
+            for (Class<?> event : block.asyncEvents()) {
+                checkObservers(event, flow.local(), block.where());
+            }
         } catch (IOException | RuntimeException | LinkageError e) {
             // Nothing is certain about such a method. A second write is still refused when it is made.
             return true;
@@ -133,6 +140,25 @@ record IdempotentWriteCheck(
                 .forEach(call -> known.add(Classes.signature(call.effect().method())));
         return flow.trace().calls.stream().anyMatch(call -> call.effect().write())
                 || flow.sites().using(use -> mayWrite(use, known)).findAny().isPresent();
+    }
+
+    private void checkObservers(Class<?> event, LocalFields local, String where) throws IOException {
+        for (Class<?> bean : Callers.candidates(container, problems)) {
+            if (replicated.contains(bean) || !local.application().contains(bean)) {
+                continue;
+            }
+            for (Method observer : ClassMembers.methods(bean)) {
+                if (Roles.event(observer)
+                        .filter(each -> each.isAnnotationPresent(ObservesAsync.class))
+                        .filter(each -> each.getType().isAssignableFrom(event))
+                        .isPresent()) {
+                    DataFlow flow = local.flow(DataFlow.Role.OUTSIDE);
+                    flow.analyzeCaller(observer, bean, effects);
+                    new KeyedBlockCheck(flow, where, true, false, Severity.HAZARD, problems)
+                            .runAsObserver(where(bean, observer));
+                }
+            }
+        }
     }
 
     /** Returns whether an instruction calls code that may write, given the methods whose code is known. */

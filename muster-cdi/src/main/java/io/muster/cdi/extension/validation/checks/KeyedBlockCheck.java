@@ -1,28 +1,36 @@
 package io.muster.cdi.extension.validation.checks;
 
+import static io.muster.cdi.extension.validation.flow.ApplicationClasses.hasAnnotation;
+
 import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.validation.flow.CallChain;
 import io.muster.cdi.extension.validation.flow.CallChain.Site;
 import io.muster.cdi.extension.validation.flow.CallTable;
 import io.muster.cdi.extension.validation.flow.DataFlow;
+import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.Sites;
+import io.muster.cdi.extension.validation.flow.Trace;
+import io.muster.cdi.extension.validation.flow.Value;
 import io.muster.codes.DeploymentErrors;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the block of a key that certainly writes twice (problem 1155), or in a callback that the key cannot reach
- * (1156).
+ * Reports the block of a key that certainly writes twice (problem 1155), in a callback that the key cannot reach
+ * (1156), or under another key that differs at each repetition (1161).
  *
  * @param intercepted whether an interceptor runs the whole method in such a block
  * @param propagated whether that block also reaches the callbacks of Mutiny and of managed executors
@@ -50,16 +58,19 @@ record KeyedBlockCheck(
             + "|io/smallrye/mutiny/(Uni\\.(chain|flatMap|map|call|invoke)"
             + "|groups/UniOnItem\\.(transform|transformToUni|call|invoke)|groups/UniCreate\\.(item|deferred))");
 
-    /** The calls that run a callback on another thread. */
-    private static final Pattern HANDS_OVER = Pattern.compile("[\\w/]+\\.(supplyAsync|runAsync)"
-            + "|(java/util/concurrent|jakarta/enterprise/concurrent|org/eclipse/microprofile/context)"
-            + "/\\w*(Executor|ExecutorService|ForkJoinPool)\\.(execute|submit|schedule)"
-            + "|java/lang/Thread(\\$Builder[$\\w]*)?\\.(start|startVirtualThread|<init>)");
+    /** The changes of services that may have a key of their own, or do not count. */
+    private static final Pattern MAY_NEED_NO_KEY = Pattern.compile(".*\\([^)]*Ljava/lang/String;.*"
+            + "|io/muster/service/entity/.*|.*\\.(computeIfAbsent|startAll|enqueueAll)\\(.*");
 
     private static final Pattern PROPAGATES =
             Pattern.compile("(" + MUTINY + "|org/eclipse/microprofile/context/\\w+)\\..*");
 
-    private record Write(Site site, String name) {}
+    /**
+     * A call that changes data.
+     *
+     * @param counts whether it certainly is the block's write, and not a part of another call
+     */
+    private record Write(Site site, String name, boolean counts) {}
 
     /** Returns whether an interceptor's method proceeds inside the block of a key. */
     static boolean proceedsWithKey(DataFlow interceptor) {
@@ -86,30 +97,41 @@ record KeyedBlockCheck(
         if (!intercepted && sites.using(OptionBlocks::isBlock).findAny().isEmpty()) {
             return;
         }
+        checkOwnKeys();
         Map<List<Site>, Write> firsts = new HashMap<>();
         for (Write write : writes()) {
             List<Site> path = write.site.path();
             int block = blocks.innermost(path);
-            if (write.site.chain().reviewed()
-                    || !(block < 0 ? intercepted : blocks.kind(path.get(block)) == OptionBlocks.Kind.KEYED)) {
+            if (!isKeyed(write.site)) {
                 continue;
             }
-            if (path.stream()
+            List<Site> steps = path.stream()
                     .skip(block + 1L)
-                    .anyMatch(step -> losesKey(step, write)
-                            && !(propagated && block < 0 && is(flow.sites().use(step), PROPAGATES)))) {
+                    .filter(step -> !(step.equals(write.site) && isCallOf(sites.use(step), write)))
+                    .filter(step -> !(propagated && block < 0 && (is(sites.use(step), PROPAGATES) || isAsync(step))))
+                    .toList();
+            if (steps.stream().anyMatch(this::losesKey)) {
                 report(
                         DeploymentErrors.WRITE_BEYOND_KEY,
-                        write,
+                        write.site,
                         "calls " + write.name + " in a callback that the key of its block cannot reach, so a repeated"
                                 + " request applies it again. Put CallOptions.key(key) around the write itself, or"
                                 + " wait for the other thread and write afterwards");
-            } else if (IntStream.range(block + 1, path.size()).allMatch(at -> alwaysLeadsOn(path, at, write))) {
+            } else if (block < 0
+                    && uses(MUTINY + "\\.(withBackOff|when)")
+                    && steps.stream().anyMatch(step -> CallerRoleCheck.isResubscribed(flow, step))) {
+                report(
+                        DeploymentErrors.WRITE_BEYOND_KEY,
+                        write.site,
+                        "repeats " + write.name + " after a delay, on a thread that the key of the request cannot"
+                                + " reach. Retry without a delay, or let the client repeat the request");
+            } else if (write.counts
+                    && IntStream.range(block + 1, path.size()).allMatch(at -> alwaysLeadsOn(path, at, write))) {
                 Write first = firsts.putIfAbsent(path.subList(0, block + 1), write);
                 if (first != null && !first.site.equals(write.site)) {
                     report(
                             DeploymentErrors.SECOND_WRITE,
-                            write,
+                            write.site,
                             "calls " + first.name + " and " + write.name + " under one key, which covers one write."
                                     + " Combine both in one write or in a workflow, give each its own key, or call one"
                                     + " inside CallOptions.withoutKey()");
@@ -118,25 +140,87 @@ record KeyedBlockCheck(
         }
     }
 
+    /** Checks an asynchronous observer, which is the analyzed method, of an event that the block of a key fires. */
+    void runAsObserver(String observer) {
+        writes().stream()
+                .filter(write -> isKeyed(write.site) && new OptionBlocks(flow.sites()).innermost(write.site.path()) < 0)
+                .forEach(write -> report(
+                        DeploymentErrors.WRITE_BEYOND_KEY,
+                        write.site,
+                        "fires an event whose asynchronous observer " + observer + " calls " + write.name
+                                + " without the key, so a repeated request applies it again. Put"
+                                + " CallOptions.key(key) around that write, or observe the event synchronously"));
+    }
+
+    /** Returns the classes of the events that the analyzed code may fire asynchronously under a key. */
+    List<Class<?>> asyncEvents() {
+        boolean fires = flow.sites()
+                .using(use -> is(use, "jakarta/enterprise/event/Event\\.fireAsync"))
+                .anyMatch(this::isKeyed);
+        return flow.trace().fired.stream()
+                .filter(event -> fires)
+                .flatMap(event -> event.classes(flow.application().bean()))
+                .toList();
+    }
+
+    private void checkOwnKeys() {
+        boolean persists = flow.sites()
+                .using(use -> CallTable.isPersisted(use, flow.application().bean()))
+                .findAny()
+                .isPresent();
+        for (Trace.DrawnKey key : flow.trace().drawnKeys) {
+            if (isKeyed(key.site()) && (persists || !key.call().owner().startsWith("io/muster/service/entity/"))) {
+                report(
+                        DeploymentErrors.DRAWN_KEY,
+                        key.site(),
+                        "gives " + name(key.call()) + " a key from "
+                                + key.source().what()
+                                + ", so a repeated request takes effect again. Derive the key from the request, as"
+                                + " from its order number, or draw it in a write of a replicated bean. If a"
+                                + " repetition does no harm, make the call inside CallOptions.withoutKey()");
+            }
+        }
+    }
+
+    /** Returns whether a site is in the block of a key, and was not reviewed. */
+    private boolean isKeyed(Site site) {
+        OptionBlocks blocks = new OptionBlocks(flow.sites());
+        int block = blocks.innermost(site.path());
+        return !site.chain().reviewed()
+                && (block < 0 ? intercepted : blocks.kind(site.path().get(block)) == OptionBlocks.Kind.KEYED);
+    }
+
+    private boolean uses(String calls) {
+        Pattern pattern = Pattern.compile(calls);
+        return flow.sites().using(use -> is(use, pattern)).findAny().isPresent();
+    }
+
+    private static String name(ClassFile.Use use) {
+        return use.owner().replaceAll(".*[/$]", "") + "." + use.name();
+    }
+
     private List<Write> writes() {
         List<Write> writes = new ArrayList<>();
         flow.trace().calls.stream()
                 .filter(call -> call.effect().write())
-                .forEach(call -> writes.add(new Write(call.site(), call.effect().where())));
+                .forEach(call -> writes.add(new Write(call.site(), call.effect().where(), true)));
         // The analysis does not know which reference of an entity has a key of its own.
-        boolean ownKeys = flow.sites()
-                .using(use -> is(use, "io/muster/service/entity/EntityRef\\.key"))
-                .findAny()
-                .isPresent();
+        boolean ownKeys = uses("io/muster/service/entity/EntityRef\\.key");
         Predicate<ClassFile.Use> needsKey =
                 use -> TAKES_KEY.matcher(use.owner() + "." + use.method()).matches()
                         || (!ownKeys
                                 && CallTable.isPersisted(use, flow.application().bean()));
-        flow.sites().using(needsKey).forEach(site -> Optional.ofNullable(
+        Predicate<ClassFile.Use> changes = needsKey.or(use -> use.owner().startsWith("io/muster/service/")
+                && CallTable.changesService(use, flow.application().bean())
+                && !MAY_NEED_NO_KEY.matcher(use.owner() + "." + use.method()).matches());
+        flow.sites().using(changes).forEach(site -> Optional.ofNullable(
                         flow.sites().use(site))
-                .filter(needsKey)
-                .ifPresent(
-                        use -> writes.add(new Write(site, use.owner().replaceAll(".*[/$]", "") + "." + use.name()))));
+                .filter(changes)
+                .ifPresent(use -> writes.add(new Write(site, name(use), needsKey.test(use)))));
+        flow.trace()
+                .serviceChanges()
+                .filter(change -> !change.operation().endsWith(".computeIfAbsent"))
+                .forEach(change -> writes.add(new Write(change.site(), change.operation(), false)));
         return writes;
     }
 
@@ -162,44 +246,62 @@ record KeyedBlockCheck(
     }
 
     /** Tells the call of a write from a call that gets a method reference to it. */
-    private static boolean isCallOf(ClassFile.Use use, Write write) {
-        return write.name.matches(".*\\." + Pattern.quote(use.name()) + "(\\(.*)?");
+    private static boolean isCallOf(ClassFile.@Nullable Use use, Write write) {
+        return use != null && write.name.matches(".*\\." + Pattern.quote(use.name()) + "(\\(.*)?");
     }
 
     /** Returns whether a step hands a callback to a thread on which the key is absent. */
-    private boolean losesKey(Site step, Write write) {
+    private boolean losesKey(Site step) {
+        String streams = "java/util/stream/\\w*Stream\\.";
         ClassFile.Use use = flow.sites().use(step);
-        return use != null
-                && !(step.equals(write.site) && isCallOf(use, write))
-                && (is(use, HANDS_OVER) || (PIPELINE.matcher(use.owner()).matches() && isForeign(step)));
+        return changesThread(step)
+                || (use != null && is(use, streams + ".*") && uses(streams + "parallel|.*\\.parallelStream"))
+                || isForeign(step, false, new HashSet<>());
     }
 
-    /** Returns whether the pipeline that an operator extends certainly comes from another library or thread. */
-    private boolean isForeign(Site operator) {
-        ClassFile.Use use = Objects.requireNonNull(flow.sites().use(operator));
-        if (use.name().equals("createFrom")
-                || Pattern.matches(".*\\([^)]*L(" + STAGE + "|" + MUTINY + ");.*", use.method())) {
-            // It has no receiver, or the pipeline before it may be its argument.
+    private boolean changesThread(Site step) {
+        return flow.trace().threadChanges.contains(step) || isAsync(step);
+    }
+
+    /** Returns whether a step calls another bean, whose interceptor runs the method on another thread. */
+    private boolean isAsync(Site step) {
+        String annotation = ".*\\.Asynchronous(NonBlocking)?";
+        return flow.trace().beanCalls.stream()
+                .filter(call -> call.site().equals(step)
+                        && call.callee().type() != step.chain().type())
+                .anyMatch(call -> hasAnnotation(call.method(), annotation) || hasAnnotation(call.bean(), annotation));
+    }
+
+    /**
+     * Returns whether an operator may extend a pipeline that comes from another library or thread.
+     *
+     * @param async whether a later operator uses an executor, to which only Muster's stages pass the key
+     */
+    private boolean isForeign(Site operator, boolean async, Set<Site> seen) {
+        ClassFile.Use use = flow.sites().use(operator);
+        List<Site> sources = flow.trace().earlierSteps.getOrDefault(operator, Value.NONE).objects().stream()
+                .flatMap(each -> Stream.ofNullable(each instanceof HeapObject.Local made ? made.site() : null))
+                .toList();
+        if (use == null
+                || !PIPELINE.matcher(use.owner()).matches()
+                || !seen.add(operator)
+                || sources.stream().map(flow.sites()::use).anyMatch(OptionBlocks::isBlock)) {
             return false;
         }
-        int at = new OptionBlocks(flow.sites()).source(operator, each -> RETURNS_PIPELINE
-                .matcher(each.descriptor())
-                .matches());
-        Site source = new Site(operator.chain(), at);
-        ClassFile.Use origin = flow.sites().use(source);
-        if (origin == null || origin.owner().startsWith("io/muster/cdi/CallOptions")) {
-            return false;
-        }
-        if (is(origin, HANDS_OVER) || is(origin, MUTINY + "\\.(emitOn|delayIt)")) {
-            return true;
-        }
-        if (PIPELINE.matcher(origin.owner()).matches()) {
-            return !origin.name().matches("(completed|failed)(Future|Stage)|allOf|anyOf") && isForeign(source);
-        }
-        return !origin.owner().matches("io/muster/(cdi/Bulk|service/\\w+/\\w+)")
-                && flow.trace().calls.stream().noneMatch(call -> call.site().equals(source))
-                && flow.sites().chains().stream()
-                        .noneMatch(chain -> chain.calls().contains(source));
+        boolean moves = async || use.name().endsWith("Async");
+        return sources.stream().anyMatch(source -> {
+            ClassFile.Use origin = flow.sites().use(source);
+            if (origin == null || !RETURNS_PIPELINE.matcher(origin.descriptor()).matches()) {
+                return false;
+            }
+            if (is(origin, MUTINY + "\\.(emitOn|delayIt)")
+                    || source.path().stream().anyMatch(at -> !operator.path().contains(at) && changesThread(at))) {
+                return true;
+            }
+            return PIPELINE.matcher(origin.owner()).matches()
+                    ? (moves && origin.opcode() == Opcodes.INVOKESTATIC) || isForeign(source, moves, seen)
+                    : !origin.owner().matches("io/muster/(cdi/Bulk|service/\\w+/\\w+)");
+        });
     }
 
     private static boolean is(ClassFile.@Nullable Use use, Pattern calls) {
@@ -210,7 +312,7 @@ record KeyedBlockCheck(
         return Pattern.matches(calls, use.owner() + "." + use.name());
     }
 
-    private void report(String code, Write write, String text) {
-        problems.report(certain, code, where, text, flow.sites().place(write.site), code + where);
+    private void report(String code, Site site, String text) {
+        problems.report(certain, code, where, text, flow.sites().place(site), code + where);
     }
 }

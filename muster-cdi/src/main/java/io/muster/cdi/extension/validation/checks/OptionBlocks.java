@@ -67,7 +67,7 @@ record OptionBlocks(Sites sites) {
      * Returns the instruction that has produced the receiver of a call in a fluent expression, or -1 if the receiver
      * may have come through a variable or from one of several branches.
      */
-    int source(Site call, Predicate<ClassFile.Use> produces) {
+    private int source(Site call, Predicate<ClassFile.Use> produces) {
         List<Instruction> code = sites.around(call);
         int source = last(code, call.index(), produces);
         boolean direct = source >= 0

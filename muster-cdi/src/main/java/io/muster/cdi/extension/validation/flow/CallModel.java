@@ -127,6 +127,9 @@ public final class CallModel {
         if (++depth > DEPTH_MAX) {
             throw new IOException("its calls are nested more than " + DEPTH_MAX + " deep");
         }
+        if (flow.isCaller()) {
+            new KeyTracing(flow).onCall(context, owner, use, arguments);
+        }
         reseeds |= use.name().equals("setSeed");
         setsCalendar |=
                 Calendar.class.isAssignableFrom(owner) && use.method().matches("setTime(InMillis)?\\(.*|clear\\(\\)V");

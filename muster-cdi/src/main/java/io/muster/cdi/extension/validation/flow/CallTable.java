@@ -224,7 +224,7 @@ public final class CallTable {
             + "|workflow/Workflows\\.start|topic/DurableTopic\\.publish(All)?)");
 
     /** The calls of services that change their data or start work. */
-    private static final Pattern CHANGES_SERVICE = Pattern.compile("io/muster/service/\\w+/("
+    static final Pattern CHANGES_SERVICE = Pattern.compile("io/muster/service/\\w+/("
             + "(Replicated(?!Collections)\\w+|ClusterLatch)\\.((put|add|remove|replace|compute|poll|update)\\w*"
             + "|set|merge|clear|retainAll|sort|swap|truncate|take|increment|compareAndSet|countDown|trySetCount)"
             + "|(Jobs|JobType|(Stored|Cluster)Schedules|Workflow(s|Handle|Execution)|\\w*Outbox(Writer)?"

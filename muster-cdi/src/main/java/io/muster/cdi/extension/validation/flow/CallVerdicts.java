@@ -155,7 +155,10 @@ public final class CallVerdicts {
 
     private Kind kind(Context context, Class<?> owner, ClassFile.Use use, List<Value> arguments) {
         if (flow.role() == DataFlow.Role.OUTSIDE) {
-            return Kind.SAFE;
+            // A caller may use any input, but a key that is drawn anew cannot identify a repetition.
+            boolean isId = use.owner().equals("io/muster/service/collection/IdSequence");
+            Kind drawn = isId && use.name().equals("next") ? Kind.RANDOM : listed(owner, use);
+            return flow.isCaller() && drawn.alwaysDiffers() ? drawn : Kind.SAFE;
         }
         if (owner.isEnum() && use.method().equals("hashCode()I")) {
             return Kind.IDENTITY;

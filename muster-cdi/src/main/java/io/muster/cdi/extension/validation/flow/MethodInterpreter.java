@@ -272,6 +272,10 @@ final class MethodInterpreter {
     private void branch(Value operands) {
         // A test of each element is the same in every order. IterationOrder judges a loop that such a test ends.
         Value tested = operands.without(Kind.PERMUTED, Kind.UNORDERED, Kind.HASHED);
+        if (flow.isCaller()) {
+            // A check of the time does not make the keys that follow it differ.
+            tested = tested.filter(source -> !source.kind().alwaysDiffers());
+        }
         if (!tested.sources().isEmpty()) {
             control(body.controlledBy(index), tested);
         }

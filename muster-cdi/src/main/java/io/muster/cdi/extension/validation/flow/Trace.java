@@ -98,6 +98,17 @@ public final class Trace {
     /** A store of {@code value} in a field that outlives the call and is not state, or in a container in it. */
     public record Held(Site site, Field field, Value value) {}
 
+    /** A key or a name in a call, and the input by which it differs at each run. */
+    public record DrawnKey(Site site, ClassFile.Use call, Nondeterminism source) {}
+
+    public final Set<DrawnKey> drawnKeys = new LinkedHashSet<>();
+
+    /** The calls of a caller that run code on another thread. */
+    public final Set<Site> threadChanges = new LinkedHashSet<>();
+
+    /** For each call of a stage or of Mutiny in a caller, the pipelines that it extends. */
+    public final Map<Site, Value> earlierSteps = new LinkedHashMap<>();
+
     public final Set<Held> held = new LinkedHashSet<>();
 
     /** The calls of unread code, other than that of containers, which get an object of the application. */

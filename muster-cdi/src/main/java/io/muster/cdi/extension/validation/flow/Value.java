@@ -86,7 +86,8 @@ public record Value(Set<HeapObject> objects, Set<Nondeterminism> sources, String
                 : filter(source -> source.kind() == kind).onlySources();
     }
 
-    private Value filter(Predicate<Nondeterminism> kept) {
+    /** Returns this value with only the sources that pass a test. */
+    Value filter(Predicate<Nondeterminism> kept) {
         Set<Nondeterminism> rest = new LinkedHashSet<>(sources);
         return rest.removeIf(kept.negate()) ? new Value(objects, rest, type) : this;
     }
