@@ -33,6 +33,7 @@ import java.util.Set;
  * @param traits what it knows of its cluster's origin
  * @param groupTerms terms by group id. In the response to a probe, those of its groups that have begun again or were
  *     recovered; otherwise those of the stored groups that its build lacks
+ * @param places the id of the group in which its build keeps each bean or state machine, by the hash of its name
  */
 public record HandshakeInfo(
         long directoryId,
@@ -53,7 +54,8 @@ public record HandshakeInfo(
         long clockMillis,
         int level,
         ClusterTraits traits,
-        Map<Integer, Long> groupTerms) {
+        Map<Integer, Long> groupTerms,
+        Map<Integer, Long> places) {
     /**
      * The maximum number of replicated command types that a node lists as supported in its handshake. The list must fit
      * in the handshake frame.
@@ -174,6 +176,7 @@ public record HandshakeInfo(
         incarnations = List.copyOf(incarnations);
         commands = Set.copyOf(commands);
         groupTerms = Map.copyOf(groupTerms);
+        places = Map.copyOf(places);
         int chars = address.length() + members.stream().mapToInt(String::length).sum();
         if (starts < 0
                 || leaderRank < 0
@@ -230,6 +233,7 @@ public record HandshakeInfo(
                 clockMillis,
                 level,
                 ClusterTraits.NONE,
+                Map.of(),
                 Map.of());
     }
 }
