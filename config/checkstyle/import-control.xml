@@ -22,6 +22,8 @@
   <allow pkg="io.muster.json"/>
   <allow pkg="io.muster.codes"/>
   <allow class="io.muster.duty.ExponentialBackoff"/>
+  <!-- Every layer that holds data asks the heap for room. -->
+  <allow pkg="io.muster.heap"/>
   <!-- Every layer may ask what the calling thread does. -->
   <allow pkg="io.muster.scope"/>
   <!-- The API may use only its service interfaces. -->
@@ -37,9 +39,12 @@
     <allow class="io.muster.snapshot.SnapshotStore"/>
   </subpackage>
   <subpackage name="config">
-    <allow pkg="javax.management"/>
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.spi"/>
+  </subpackage>
+  <subpackage name="heap">
+    <allow pkg="javax.management"/>
+    <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="read">
     <allow pkg="io.muster" exact-match="true"/>

@@ -1,7 +1,7 @@
 package io.muster.apply;
 
 import io.muster.MusterConfig;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.config.RuntimeKeys;
 import java.time.Duration;
 import java.util.List;

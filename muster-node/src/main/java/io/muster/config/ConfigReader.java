@@ -17,12 +17,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link MusterConfig} from text values: parses every key, then checks the rules between keys. Single use. */
 public final class ConfigReader {
+    private static final Set<String> LIMIT_KEYS = Set.of(
+            "muster.shard.max-bytes",
+            "muster.idempotency.max-bytes",
+            "muster.topics.max-bytes",
+            "muster.collections.max-bytes");
+
     private static final String LOOPBACK = "127.0.0.1";
 
     private final Function<String, @Nullable String> source;
@@ -401,7 +408,7 @@ public final class ConfigReader {
                 // A limit that is set has no reserves, even at its default.
                 // A retention of zero deletes the history only if it is set.
                 if (key.definition().unset().computed()
-                        || HeapBudget.LIMIT_KEYS.contains(key.name())
+                        || LIMIT_KEYS.contains(key.name())
                         || key.name().equals(StorageKeys.HISTORY_RETENTION.name())
                         || !value.equals(ConfigText.canonicalDefault(key.definition(), preset))) {
                     beans.put(key.name(), value);

@@ -9,7 +9,7 @@ import io.muster.codes.ConfigCodes;
 import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.config.ClusterName;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.config.StorageKeys;
 import io.muster.node.bootstrap.AutoRepair;
 import io.muster.node.bootstrap.BootstrapHandshake;

@@ -8,7 +8,7 @@ import io.muster.ApplyContext;
 import io.muster.OverloadedException;
 import io.muster.WriteOptions;
 import io.muster.apply.WorkSource;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
 import java.io.DataInputStream;

@@ -14,7 +14,7 @@ import io.muster.StateMachine;
 import io.muster.WriteOptions;
 import io.muster.apply.TypedStateMachine;
 import io.muster.config.ClientIds;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.scope.OwnKeys;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;

@@ -10,7 +10,7 @@ import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.WriteOptions;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.internal.problems.ProblemKind;

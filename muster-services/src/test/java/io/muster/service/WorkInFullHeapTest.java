@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.job.JobOptions;

@@ -13,7 +13,7 @@ import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.SessionExpiredException;
 import io.muster.StorageException;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.raft.Payload;
 import io.muster.wire.Call;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.muster.node.heap;
 
-import io.muster.config.HeapBudget;
-import io.muster.config.HeapMeter;
-import io.muster.config.HeapReport;
+import io.muster.heap.HeapBudget;
+import io.muster.heap.HeapMeter;
+import io.muster.heap.HeapReport;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.threads.NodeEnvironment;
 import java.util.Set;
@@ -11,8 +11,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the figures of this node's heap. What an ordinary collection leaves includes garbage, so it can only lower them.
- * Only a full collection raises them beyond the counted change.
+ * Keeps the figures of this node's heap. What an ordinary collection leaves includes garbage, so it can only lower
+ * them. Only a full collection raises them beyond the counted change.
  */
 @ConfinedTo("loop")
 final class HeapGauge {

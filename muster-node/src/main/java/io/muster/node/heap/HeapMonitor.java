@@ -1,9 +1,9 @@
 package io.muster.node.heap;
 
 import io.muster.Requests;
-import io.muster.config.HeapBudget;
-import io.muster.config.HeapReport;
-import io.muster.config.HeapUsage;
+import io.muster.heap.HeapBudget;
+import io.muster.heap.HeapReport;
+import io.muster.heap.HeapUsage;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.spi.Telemetry;

@@ -1,7 +1,7 @@
 package io.muster.node.history;
 
 import io.muster.ServiceException;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.inspect.History;
 import io.muster.node.threads.NodeEnvironment;
 import java.time.Duration;

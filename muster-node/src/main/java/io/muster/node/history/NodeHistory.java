@@ -4,7 +4,7 @@ import io.muster.CallInterruptedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.ServiceException;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.inspect.History;
 import io.muster.inspect.Rewindable;
 import io.muster.node.call.LockedSection;

@@ -7,7 +7,7 @@ import io.muster.apply.Envelope;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.inspect.History;
 import io.muster.inspect.Rewindable;
 import io.muster.node.divergence.ReplicaBuilds;

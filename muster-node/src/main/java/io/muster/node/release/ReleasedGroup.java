@@ -2,7 +2,7 @@ package io.muster.node.release;
 
 import io.muster.Preset;
 import io.muster.apply.Envelope;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;

@@ -9,7 +9,7 @@ import io.muster.apply.MalformedEnvelopeException;
 import io.muster.apply.NewerCommands;
 import io.muster.apply.WriteLookup;
 import io.muster.config.CountLimits;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.spi.Telemetry;

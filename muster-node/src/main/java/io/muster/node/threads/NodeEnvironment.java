@@ -1,8 +1,8 @@
 package io.muster.node.threads;
 
 import io.muster.MusterConfig;
-import io.muster.config.HeapMeter;
-import io.muster.config.JvmHeap;
+import io.muster.heap.HeapMeter;
+import io.muster.heap.JvmHeap;
 import io.muster.duty.Duty;
 import io.muster.duty.DutyRunner;
 import io.muster.duty.WakeSignal;

@@ -11,7 +11,7 @@ import io.muster.NotReadyException;
 import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.codec.TypeCodec;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Arrays;

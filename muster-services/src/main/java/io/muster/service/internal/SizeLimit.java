@@ -1,7 +1,7 @@
 package io.muster.service.internal;
 
 import io.muster.MusterNode;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.spi.ConfigKey;
 import java.util.function.LongSupplier;
 

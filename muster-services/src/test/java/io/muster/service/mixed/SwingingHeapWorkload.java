@@ -3,7 +3,7 @@ package io.muster.service.mixed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.Services;
 import io.muster.service.job.JobOptions;
 import io.muster.service.topic.DurableTopic;
@@ -20,8 +20,8 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * Heaps of which the application holds a random share that changes every few seconds, up to all of it. Messages and jobs
- * with a retention of their own must stay, and every accepted job must complete.
+ * Heaps of which the application holds a random share that changes every few seconds, up to all of it. Messages and
+ * jobs with a retention of their own must stay, and every accepted job must complete.
  */
 final class SwingingHeapWorkload implements Workload {
     private static final int HEAP = 16 << 20;

@@ -1,6 +1,6 @@
 package io.muster.testing.sim;
 
-import io.muster.config.HeapMeter;
+import io.muster.heap.HeapMeter;
 import java.util.function.LongSupplier;
 
 /**

@@ -2,8 +2,8 @@ package io.muster.testing.sim;
 
 import io.muster.Consistency;
 import io.muster.MusterConfig;
-import io.muster.config.HeapBudget;
-import io.muster.config.HeapMeter;
+import io.muster.heap.HeapBudget;
+import io.muster.heap.HeapMeter;
 import io.muster.config.RuntimeKeys;
 import io.muster.duty.Duty;
 import io.muster.duty.WakeSignal;

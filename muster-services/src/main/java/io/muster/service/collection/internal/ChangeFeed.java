@@ -1,7 +1,7 @@
 package io.muster.service.collection.internal;
 
 import io.muster.Host;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;

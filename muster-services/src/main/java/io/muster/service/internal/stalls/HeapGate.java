@@ -2,7 +2,7 @@ package io.muster.service.internal.stalls;
 
 import io.muster.Host;
 import io.muster.MusterNode;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
 import java.util.IdentityHashMap;

@@ -2,7 +2,7 @@ package io.muster.service.internal.stalls;
 
 import io.muster.Host;
 import io.muster.OverloadedException;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.scope.WriteWait;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;

@@ -8,7 +8,7 @@ import io.muster.codec.view.FieldImport;
 import io.muster.codec.view.FieldView;
 import io.muster.codec.view.LineOutcome;
 import io.muster.codec.view.StateObject;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.scope.ProbeScope;
 import io.muster.service.internal.ImportTarget;

@@ -5,7 +5,7 @@ import io.muster.GroupException;
 import io.muster.MusterNode;
 import io.muster.codec.view.FieldView;
 import io.muster.codec.view.StateObject;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.json.Json;
 import io.muster.service.internal.Names;

@@ -1,8 +1,8 @@
 package io.muster.service.management.internal;
 
 import io.muster.MusterNode;
-import io.muster.config.HeapBudget;
-import io.muster.config.HeapUsage;
+import io.muster.heap.HeapBudget;
+import io.muster.heap.HeapUsage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.muster.WriteOptions;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.view.ExportLine;
 import io.muster.codec.view.LineOutcome;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.collection.internal.DataModule;

@@ -2,7 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.codec.TypeCodec;
 import io.muster.codec.type.Added;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceCodecs;

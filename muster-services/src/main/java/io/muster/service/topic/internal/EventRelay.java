@@ -4,7 +4,7 @@ import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterNode;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Recoveries;

@@ -1,7 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.MusterNode;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.internal.Bytes;
 import io.muster.service.topic.ChannelStatus;
 import io.muster.service.topic.CloseReason;

@@ -2,7 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.MusterException;
 import io.muster.MusterNode;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.topic.internal.TransientHub.Batch;
 import io.muster.service.topic.internal.TransientHub.Message;
 import java.time.Duration;

@@ -64,7 +64,7 @@ final class TopicTables {
     final Table<String, Offsets> jumps = all.table("offsets", String.class, Offsets.class);
     final Table<Party, TopicCommand.Event> pieces = all.table("pieces", Party.class, TopicCommand.Event.class);
 
-    /** The log time at which each topic last lost retained messages. Only command level 8 writes it, and nothing reads it. */
+    /** When each topic last lost retained messages. Only command level 8 writes it, and nothing reads it. */
     final Table<String, Long> cuts = all.table("cuts", String.class, Long.class);
 
     /** A number above every offset of the topics that a full table has dropped. */

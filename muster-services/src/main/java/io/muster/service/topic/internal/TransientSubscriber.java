@@ -3,7 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;

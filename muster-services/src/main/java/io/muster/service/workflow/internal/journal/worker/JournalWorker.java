@@ -2,7 +2,7 @@ package io.muster.service.workflow.internal.journal.worker;
 
 import io.muster.CommandRejectedException;
 import io.muster.codes.ServiceCodes;
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;

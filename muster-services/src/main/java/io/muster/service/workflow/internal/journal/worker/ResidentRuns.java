@@ -1,6 +1,6 @@
 package io.muster.service.workflow.internal.journal.worker;
 
-import io.muster.config.HeapBudget;
+import io.muster.heap.HeapBudget;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.muster.config;
+package io.muster.heap;
 
 import java.lang.System.Logger.Level;
 import java.lang.management.GarbageCollectorMXBean;

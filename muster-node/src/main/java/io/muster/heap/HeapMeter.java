@@ -1,4 +1,4 @@
-package io.muster.config;
+package io.muster.heap;
 
 /** Measures the heap of a node's process. All sizes are in bytes. This interface is thread-safe. */
 public interface HeapMeter {

@@ -1,13 +1,13 @@
-package io.muster.config;
+package io.muster.heap;
 
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.config.RuntimeKeys;
 import io.muster.scope.AcceptedWork;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
@@ -30,13 +30,6 @@ public final class HeapBudget {
 
     /** The size up to which a write is small. Each write of a bean may also store this much beyond its arguments. */
     public static final int SMALL_WRITE_BYTES = 1024;
-
-    /** The properties whose limit has no reserves if they are set, even to their defaults. */
-    static final Set<String> LIMIT_KEYS = Set.of(
-            "muster.shard.max-bytes",
-            "muster.idempotency.max-bytes",
-            "muster.topics.max-bytes",
-            "muster.collections.max-bytes");
 
     /** The heap from which buffers have their full size. */
     private static final long FULL_BUFFERS_HEAP = 960L << 20;

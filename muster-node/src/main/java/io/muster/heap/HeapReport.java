@@ -1,4 +1,4 @@
-package io.muster.config;
+package io.muster.heap;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

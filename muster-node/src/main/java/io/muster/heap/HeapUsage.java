@@ -1,4 +1,4 @@
-package io.muster.config;
+package io.muster.heap;
 
 /**
  * The figures by which a group decides: the lowest of each kind among the members that count for it. A leak on one
