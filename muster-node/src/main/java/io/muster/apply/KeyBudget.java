@@ -1,8 +1,8 @@
 package io.muster.apply;
 
 import io.muster.MusterConfig;
-import io.muster.heap.HeapBudget;
 import io.muster.config.RuntimeKeys;
+import io.muster.heap.HeapBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -134,6 +134,7 @@ public final class HeapBudget {
         return heap;
     }
 
+    /** Returns the meter of this node. */
     public HeapMeter meter() {
         return meter;
     }

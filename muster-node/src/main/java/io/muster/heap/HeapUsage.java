@@ -32,6 +32,7 @@ public record HeapUsage(long heap, long measured, long bound, long evictable) {
         return measured - evictable;
     }
 
+    /** Returns whether growth is refused. */
     public boolean isFull() {
         return occupied() >= at(FULL);
     }

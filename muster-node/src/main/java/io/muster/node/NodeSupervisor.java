@@ -230,12 +230,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         if (reconciler != null) {
             reconciler.tick(now);
         }
-        if (parts != null) {
-            parts.context().metrics().keyBudget().tick(now);
-        }
-        if (heap != null) {
-            heap.tick(now);
-        }
+        tickHeap(now);
         ticks += parts == null || unchecked.hasNext() ? 0 : elapsed;
         if (parts != null && (unchecked.hasNext() || ticks % CHECK_TICKS < elapsed)) {
             if (!unchecked.hasNext()) {
@@ -246,6 +241,15 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
                 Map.Entry<String, LocalGroup> next = unchecked.next();
                 checkGroup(next.getKey(), next.getValue(), now);
             }
+        }
+    }
+
+    private void tickHeap(long now) {
+        if (parts != null) {
+            parts.context().metrics().keyBudget().tick(now);
+        }
+        if (heap != null) {
+            heap.tick(now);
         }
     }
 

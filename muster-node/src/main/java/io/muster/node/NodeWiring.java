@@ -66,6 +66,7 @@ import io.muster.node.storage.NodeStorage;
 import io.muster.node.telemetry.NodeHealth;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.node.telemetry.NodeMetrics;
+import io.muster.node.telemetry.NodeTelemetry;
 import io.muster.node.threads.ContainerContext;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.node.threads.NodeThreads;
@@ -180,7 +181,6 @@ final class NodeWiring {
                 new NodeHistory(table.staticGroups(), access, duties.history, builds, outlines, application.container);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, parts::endpoints);
-        context.metrics().telemetry().upgradedWhen(() -> peerAdmission.olderMember() == null);
         UnusedGroups unused = new UnusedGroups(access, storage.log(), ids.values());
         peerAdmission.report(() -> GenerationChanges.established(table), unused::terms, unused::onReported);
         ShardDirectory directory = ShardDirectory.open(access, table, view, storage);
@@ -192,16 +192,7 @@ final class NodeWiring {
                 reconciler(factory, table, storage),
                 directory,
                 clients(access, parts, router));
-        NodeLimits.watch(parts);
-        if (!config.client() && !config.membership().witness()) {
-            supervisor.watch(new HeapMonitor(
-                    config.node().id(),
-                    context.metrics().heapBudget(),
-                    environment,
-                    shared.requests,
-                    new NodeTopology(parts),
-                    context.metrics().telemetry()));
-        }
+        watchLimits(parts, supervisor);
         MetricsCollector metrics = new MetricsCollector(parts, transport, shared.network, admission, storage.log());
         RemoteSnapshots snapshots = exchangeSnapshots(parts, metadata.current().incarnation());
         MembershipRequests members = new MembershipRequests(parts, new ShardMover(parts, directory));
@@ -214,6 +205,16 @@ final class NodeWiring {
                 new NodeRuntime(parts, shared, metrics, administration, temporaryMembers, admission, shutdown);
         launch(parts, threads, storage, () -> first.accept(node));
         return node;
+    }
+
+    private void watchLimits(NodeComponents parts, NodeSupervisor supervisor) {
+        NodeLimits.watch(parts);
+        NodeTelemetry telemetry = parts.context().metrics().telemetry();
+        telemetry.upgradedWhen(() -> parts.context().peerAdmission().olderMember() == null);
+        if (!config.client() && !config.membership().witness()) {
+            supervisor.watch(new HeapMonitor(
+                    config.node().id(), environment, shared.requests, new NodeTopology(parts), telemetry));
+        }
     }
 
     /** Lends this node's snapshots to its peers, and returns the access to theirs. */

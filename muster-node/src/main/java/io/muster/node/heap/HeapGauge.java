@@ -1,9 +1,9 @@
 package io.muster.node.heap;
 
+import io.muster.duty.ConfinedTo;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapMeter;
 import io.muster.heap.HeapReport;
-import io.muster.duty.ConfinedTo;
 import io.muster.node.threads.NodeEnvironment;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

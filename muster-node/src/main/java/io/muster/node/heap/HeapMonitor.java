@@ -1,12 +1,12 @@
 package io.muster.node.heap;
 
 import io.muster.Requests;
+import io.muster.duty.ConfinedTo;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapReport;
 import io.muster.heap.HeapUsage;
-import io.muster.duty.ConfinedTo;
+import io.muster.node.telemetry.NodeTelemetry;
 import io.muster.node.threads.NodeEnvironment;
-import io.muster.spi.Telemetry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -88,13 +88,9 @@ public final class HeapMonitor {
     /** Creates the monitor of a member that stores state, and begins to answer its peers. */
     public HeapMonitor(
             String self,
-            HeapBudget budget,
-            NodeEnvironment environment,
-            Requests requests,
-            Topology topology,
-            Telemetry telemetry) {
+            NodeEnvironment environment, Requests requests, Topology topology, NodeTelemetry telemetry) {
         this.self = self;
-        this.budget = budget;
+        this.budget = telemetry.heapBudget();
         this.environment = environment;
         this.requests = requests;
         this.topology = topology;

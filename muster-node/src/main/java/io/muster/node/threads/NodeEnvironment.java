@@ -1,12 +1,12 @@
 package io.muster.node.threads;
 
 import io.muster.MusterConfig;
-import io.muster.heap.HeapMeter;
-import io.muster.heap.JvmHeap;
 import io.muster.duty.Duty;
 import io.muster.duty.DutyRunner;
 import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
+import io.muster.heap.HeapMeter;
+import io.muster.heap.JvmHeap;
 import io.muster.log.DirectoryLock;
 import io.muster.log.FileDevice;
 import io.muster.log.LogDevice;

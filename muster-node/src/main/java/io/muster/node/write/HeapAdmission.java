@@ -8,9 +8,9 @@ import io.muster.OverloadedException;
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
 import io.muster.apply.WorkSource;
+import io.muster.duty.ConfinedTo;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapUsage;
-import io.muster.duty.ConfinedTo;
 import io.muster.inspect.Rewindable;
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
@@ -92,7 +92,9 @@ public final class HeapAdmission {
         if (!usage.isFull()) {
             return beingMeasured(id);
         }
-        boolean inReserve = !stores || (key != null && key.value().startsWith(OPERATORS_KEY)) || usage.occupied() < usage.at(HeapUsage.RESERVE_END);
+        boolean inReserve = !stores
+                || (key != null && key.value().startsWith(OPERATORS_KEY))
+                || usage.occupied() < usage.at(HeapUsage.RESERVE_END);
         return small && inReserve && takeRate(commands, usage.heap())
                 ? null
                 : new OverloadedException(

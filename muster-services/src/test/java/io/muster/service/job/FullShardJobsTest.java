@@ -284,8 +284,8 @@ class FullShardJobsTest {
 
     @Test
     void aLongWindowNeedsNoMemberThatIsLate() {
-        cluster = new ServiceCluster(
-                1, Map.of("muster.shards", "1"), this::deploy, Service.WORKFLOWS, Service.ENTITIES);
+        cluster =
+                new ServiceCluster(1, Map.of("muster.shards", "1"), this::deploy, Service.WORKFLOWS, Service.ENTITIES);
         cluster.sim().crash("n3");
         pass(Duration.ZERO);
 

@@ -2,12 +2,12 @@ package io.muster.testing.sim;
 
 import io.muster.Consistency;
 import io.muster.MusterConfig;
-import io.muster.heap.HeapBudget;
-import io.muster.heap.HeapMeter;
 import io.muster.config.RuntimeKeys;
 import io.muster.duty.Duty;
 import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
+import io.muster.heap.HeapBudget;
+import io.muster.heap.HeapMeter;
 import io.muster.log.LogDevice;
 import io.muster.log.LogFailedException;
 import io.muster.log.LogStore;

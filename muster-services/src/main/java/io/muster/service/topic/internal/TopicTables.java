@@ -159,7 +159,7 @@ final class TopicTables {
         return limit / 8 / Math.max(8, topics.size());
     }
 
-    /** Returns the part of {@link #unneeded} that may be evicted: all of it with the default retention, or else none. */
+    /** Returns the bytes that may be evicted: the {@link #unneeded} ones, if the retention is the default. */
     long spare(String name) {
         Topic topic = topics.find(name);
         return topic != null && topic.retention.equals(Retention.DEFAULT) ? unneeded(name) : 0;
