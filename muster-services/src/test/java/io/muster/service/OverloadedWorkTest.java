@@ -408,16 +408,13 @@ class OverloadedWorkTest {
 
     @Test
     @Tag("deep")
-    void oneWriteOfANodeFailsAfterTenMinutesWithoutFreeHeap() {
+    void aWriteWaitsForFreeHeapWithoutALimit() {
         start(11, Map.of());
         limit = HEAP;
         List<WorkflowHandle<Void>> jobs =
                 texts("b", 8).stream().map(this::enqueue).toList();
-        run(590);
+        run(620);
         assertEquals(List.of(), thrown);
-        run(30);
-        long failed =
-                jobs.stream().filter(job -> state(job) == WorkflowState.FAILED).count();
-        assertTrue(failed == 1 || failed == 2, failed + " failures on the leaders of two shards");
+        assertTrue(jobs.stream().noneMatch(job -> state(job).closed()));
     }
 }

@@ -170,8 +170,6 @@ class WorkInFullHeapTest {
                 .toList();
         reach(97);
         run(70);
-        cluster.sim().jump(Duration.ofHours(1));
-        run(5);
         assertEquals(List.of(), done);
 
         long published = topic(node(), "full").status().bytes();

@@ -87,8 +87,7 @@ public final class HeapMonitor {
 
     /** Creates the monitor of a member that stores state, and begins to answer its peers. */
     public HeapMonitor(
-            String self,
-            NodeEnvironment environment, Requests requests, Topology topology, NodeTelemetry telemetry) {
+            String self, NodeEnvironment environment, Requests requests, Topology topology, NodeTelemetry telemetry) {
         this.self = self;
         this.budget = telemetry.heapBudget();
         this.environment = environment;

@@ -5,7 +5,7 @@ import io.muster.MusterNode;
 import io.muster.heap.HeapBudget;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,22 +22,26 @@ public final class HeapGate {
 
     private static final Duration CHECK = Duration.ofMillis(500);
 
-    private final LinkedHashSet<CompletableFuture<Boolean>> waiting = new LinkedHashSet<>();
-    private final Map<CompletableFuture<Boolean>, Long> countedUntil = new IdentityHashMap<>();
+    private final LinkedHashSet<Turn> waiting = new LinkedHashSet<>();
+    private final Map<Turn, Long> countedUntil = new HashMap<>();
+
+    private static final class Turn {
+        final CompletableFuture<Boolean> granted = new CompletableFuture<>();
+    }
 
     /** Waits until an attempt may start, and returns the action that the caller must run when it ends. */
     public Runnable enter(MusterNode node) throws InterruptedException {
         if (!HeapBudget.of(node).isCritical()) {
             return () -> {};
         }
-        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        Turn turn = new Turn();
         synchronized (this) {
             waiting.add(turn);
         }
         try {
             do {
                 admit(node);
-            } while (!Waits.done(node.host(), turn, CHECK));
+            } while (!Waits.done(node.host(), turn.granted, CHECK));
         } catch (InterruptedException e) {
             leave(node, turn);
             throw e;
@@ -45,7 +49,7 @@ public final class HeapGate {
         return () -> leave(node, turn);
     }
 
-    private synchronized void leave(MusterNode node, CompletableFuture<Boolean> turn) {
+    private synchronized void leave(MusterNode node, Turn turn) {
         waiting.remove(turn);
         countedUntil.remove(turn);
         admit(node);
@@ -56,9 +60,9 @@ public final class HeapGate {
         countedUntil.values().removeIf(until -> !Waits.left(host, until).isPositive());
         while (!waiting.isEmpty()
                 && (countedUntil.size() < ATTEMPTS_MAX || !HeapBudget.of(node).isCritical())) {
-            CompletableFuture<Boolean> next = waiting.removeFirst();
+            Turn next = waiting.removeFirst();
             countedUntil.put(next, Waits.deadline(host, COUNTED));
-            next.complete(true);
+            next.granted.complete(true);
         }
     }
 }
