@@ -29,7 +29,7 @@ final class SwingingHeapWorkload implements Workload {
     private static final Duration RETENTION = Duration.ofHours(20);
     private static final Duration SWING = Duration.ofSeconds(4);
 
-    final class Clerk {
+    static final class Clerk {
         void file(String text) {}
     }
 
