@@ -43,8 +43,8 @@ class DeletionsInFullHeapTest {
         private final Map<String, Note> notes = new HashMap<>();
         private final List<String> lines = new ArrayList<>();
         private final String[] slots = new String[1];
-        private String last = "";
-        private long removals;
+        String last = "";
+        long removals;
 
         @Write
         public void put(String key) {

@@ -6,12 +6,14 @@ import io.muster.service.internal.operations.Operation;
 import io.muster.service.management.internal.WriteRoutes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -134,10 +136,10 @@ final class ImportVerb implements Callable<Integer> {
         Operation.Call call = Operation.IMPORT.with(overwrite);
         if (plannedBytes > 0) {
             // A node of the previous version reports no size, and would refuse this parameter.
-            call = new Operation.Call(
-                    call.operation(),
-                    Stream.concat(call.arguments().stream(), Stream.of("planned", plannedBytes))
-                            .toList());
+            List<@Nullable Object> arguments = new ArrayList<>(call.arguments());
+            arguments.add("planned");
+            arguments.add(plannedBytes);
+            call = new Operation.Call(call.operation(), arguments);
         }
         WriteRoutes.Imported result = writes.sendPart(
                 cli,
