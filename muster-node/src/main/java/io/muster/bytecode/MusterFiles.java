@@ -13,7 +13,7 @@ final class MusterFiles {
             library("raft/Role", "raft/.*"),
             library(
                     "Group",
-                    "[^/]+|(apply|auth|bytecode|codec|codes|config|discovery|duty|inspect|json|log|node"
+                    "[^/]+|(apply|auth|bytecode|codec|codes|config|discovery|duty|heap|inspect|json|log|node"
                             + "|options|platform|read|record|release|scope|snapshot|spi|status|tls|transport|wire)/.*"),
             library("cdi/Replicated", "cdi/.*"),
             library("service/Service", "(service|sql)/.*"),

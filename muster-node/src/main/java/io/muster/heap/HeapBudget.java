@@ -236,10 +236,21 @@ public final class HeapBudget {
         return new HeapUsage(smallest, measured + counted, bound + counted + written(), sum(Account::evictable));
     }
 
-    /** Returns {@link #usage()}, or else what the last collection has left on this node. */
+    /**
+     * Returns the figures for people. Below the first mark, nothing may have been measured, so they show at least what
+     * the last collections have left.
+     */
     public HeapUsage shown() {
-        HeapUsage usage = usage();
-        return usage != null ? usage : new HeapUsage(meter.max(), meter.retained(), meter.used(), 0);
+        View known = view;
+        if (known.reports.isEmpty()) {
+            return new HeapUsage(meter.max(), meter.collections() == 0 ? meter.used() : meter.retained(), 0, 0);
+        }
+        List<HeapReport> reports = known.of(known.fullest);
+        HeapUsage usage = usage(reports);
+        long retained = reports.stream().mapToLong(HeapReport::retained).min().orElseThrow();
+        return usage.measured() >= usage.at(HeapUsage.EVICTION) || retained <= usage.measured()
+                ? usage
+                : new HeapUsage(usage.heap(), retained, usage.bound(), usage.evictable());
     }
 
     /** Returns whether some group refuses growth. */

@@ -536,6 +536,18 @@ class HeapBudgetTest {
     }
 
     @Test
+    void aTopicAtItsOwnRetentionGoesOnInAFullHeap() {
+        start();
+        topic("ring").retain(new Retention(HOUR, 1 << 20, Retention.Policy.TRIM));
+        IntStream.range(0, 12).forEach(i -> topic("ring").publish(LARGE));
+        fill(90, i -> put(i, 1));
+        sim.ids().forEach(id -> sim.holdHeap(id, () -> 500_000));
+        sim.runFor(Duration.ofSeconds(5));
+        IntStream.range(0, 100).forEach(i -> topic("ring").publish("x".repeat(1000)));
+        assertTrue(topic("ring").status().firstOffset() > 2);
+    }
+
+    @Test
     void equalFailuresShareTheirTexts() {
         start();
         IntStream.range(0, 20).forEach(i -> page("f" + i, -900));

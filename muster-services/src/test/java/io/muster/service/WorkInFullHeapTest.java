@@ -37,6 +37,7 @@ class WorkInFullHeapTest {
     private final List<String> done = new ArrayList<>();
     private int mostRunning;
     private int arrived;
+    private int delivered;
 
     @AutoClose
     private final ServiceCluster cluster = new ServiceCluster(
@@ -94,7 +95,7 @@ class WorkInFullHeapTest {
         ActivityOptions brief = ActivityOptions.DEFAULT.withTimeout(ofSeconds(2));
         on.jobs().register(work, "store", JobOptions.DEFAULT.withAttempts(brief));
         on.entities()
-                .register(EntityType.<Inbox>builder("inbox", Inbox.class, self -> text -> {})
+                .register(EntityType.<Inbox>builder("inbox", Inbox.class, self -> text -> delivered++)
                         .build());
     }
 
@@ -151,6 +152,28 @@ class WorkInFullHeapTest {
         topic(node(), "small").publish("x");
         run(3);
         assertEquals(List.of(40, 4), List.of(done.size(), mostRunning));
+    }
+
+    @Test
+    void jobsThatFallDueTogetherTakeNoMoreThanTheRoom() {
+        IntStream.range(0, 150).forEach(i -> node().jobs().of(Work::rest).enqueue("k" + i, "x".repeat(40_000), LATER));
+        reach(86);
+        run(25);
+        assertEquals(150, done.size());
+        assertTrue(mostRunning > 4 && mostRunning < 60, mostRunning + " jobs");
+    }
+
+    @Test
+    void storedCallsStartSlowly() {
+        for (int i = 0; i < 200; i++) {
+            node().entities().of(Inbox.class).ref("e" + i).after(ofSeconds(50)).tell(inbox -> inbox.put("due"));
+        }
+        reach(92);
+        cluster.sim().runUntil("the first call", ofSeconds(20), () -> delivered > 0);
+        cluster.sim().runFor(ofMillis(500));
+        assertTrue(delivered <= 64, delivered + " calls");
+        run(15);
+        assertEquals(200, delivered);
     }
 
     @Test

@@ -309,6 +309,9 @@ public final class SnapshotScheduler {
         for (var each : groups.entrySet()) {
             Due due = each.getValue();
             held += due.progress.size;
+            if (!due.progress.underway) {
+                metrics.heapBudget().onState(due.state.group(), due.progress.size + due.bytes);
+            }
             boolean large = large(due);
             long others = isCheap(due) ? Math.min(ofOthers, CHEAP_LOG_BYTES) : ofOthers;
             boolean overdue = written - due.logged >= others

@@ -4,6 +4,7 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.codec.view.Secrets;
 import io.muster.codes.ServiceCodes;
+import io.muster.heap.HeapBudget;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
@@ -42,6 +43,9 @@ final class EntityWorker implements PartWorker {
      */
     private static final int CROWDED = 9_000;
 
+    /** The entities whose stored calls start between two scans while the heap is nearly exhausted. */
+    private static final int CRITICAL_STARTS_MAX = 32;
+
     private static final int UNKNOWN_NAMES_MAX = 100;
     private static final int EXAMINED_MAX = 1000;
     private static final Duration HOLD = Duration.ofSeconds(2);
@@ -60,6 +64,7 @@ final class EntityWorker implements PartWorker {
 
     private final Set<String> unknown = new HashSet<>();
     private boolean ended;
+    private int criticalStarts;
 
     EntityWorker(ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader, EntityService service, SqlSteps sql) {
         this.leader = leader;
@@ -180,6 +185,8 @@ final class EntityWorker implements PartWorker {
             boolean wanted = entities.containsKey(address)
                     || leader.read(inboxes ->
                             inboxes.next(address, Set.of(), model.type().concurrency() == 1) != null);
+            // The next scan finds the calls that are left waiting.
+            wanted = wanted && (!HeapBudget.of(leader.node()).isCritical() || criticalStarts++ < CRITICAL_STARTS_MAX);
             Activation entity = wanted ? activate(address, model) : null;
             if (entity != null) {
                 dispatch(entity);
@@ -215,6 +222,7 @@ final class EntityWorker implements PartWorker {
 
     @Override
     public void scan() {
+        change(() -> criticalStarts = 0);
         leader.read(Inboxes::addresses).stream().sorted().forEach(this::notice);
         direct.closeIdleStreams();
         change(() -> {

@@ -67,6 +67,11 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return tenure.shards().node();
     }
 
+    /** Returns the number of shards in the cluster. */
+    public int shardCount() {
+        return tenure.shards().layout().all().size();
+    }
+
     /** Returns a new progress tracker for work that this leader runs. */
     public DueWork track(WorkKind kind, String subject) {
         return stalls.track(node().host(), kind, subject);

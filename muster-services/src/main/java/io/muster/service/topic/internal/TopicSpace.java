@@ -250,7 +250,10 @@ final class TopicSpace {
         // At its own retention, a topic no longer grows.
         boolean grows = topic == null
                 || topic.bytes() + need.bytes() <= topic.retention().maxBytes();
-        boolean admits = max == ceiling() || need.bytes() <= free || !grows || backlog < reserve();
+        // Small messages must be able to fill the gap that a large one has left below that retention.
+        boolean nearlyFull = topic != null
+                && topic.bytes() + need.bytes() + reserve() > topic.retention().maxBytes();
+        boolean admits = max == ceiling() || need.bytes() <= free || nearlyFull || backlog < reserve();
         return new Room(max, free, admits, grows && backlog + need.bytes() <= ceiling() / 8);
     }
 

@@ -66,6 +66,7 @@ public final class JournalWorker implements PartWorker {
     private final Map<Long, Integer> blocked = new HashMap<>();
 
     private final ResidentRuns residents;
+    private final RunSpace space;
     private final UnrunnableRuns unrunnable;
     private final LossLog losses;
     private final Outcomes outcomes;
@@ -82,6 +83,7 @@ public final class JournalWorker implements PartWorker {
         this.outcomes = outcomes;
         this.engine = engine;
         this.residents = new ResidentRuns(HeapBudget.of(leader.node()));
+        this.space = new RunSpace(HeapBudget.of(leader.node()), leader.shard().name(), leader.shardCount());
         this.store = store;
         this.leader = leader;
         this.unrunnable = new UnrunnableRuns(
@@ -145,6 +147,9 @@ public final class JournalWorker implements PartWorker {
 
     @Override
     public void scan() {
+        synchronized (this) {
+            space.onScan();
+        }
         store.allowance()
                 .filter(bytes -> !bytes.equals(
                         leader.read(state -> state.tables().allowance.value())))
@@ -219,11 +224,14 @@ public final class JournalWorker implements PartWorker {
     }
 
     private void startQueued() {
-        while (live.size() - blocked.size() < THREADS_MAX && !queued.isEmpty()) {
+        while (live.size() - blocked.size() < THREADS_MAX
+                && !queued.isEmpty()
+                && space.hasRoom(live.size() - blocked.size())) {
             long serial = queued.removeFirst();
             Wakeup wakeup = new Wakeup(leader.node().host());
             if (leader.start("muster-workflow", () -> serve(serial, wakeup))) {
                 live.put(serial, wakeup);
+                space.onStarted(serial);
             }
         }
     }
@@ -255,10 +263,12 @@ public final class JournalWorker implements PartWorker {
         boolean replayed;
         try {
             Found found = runnable(serial);
+            onRead(serial, found);
             replayed = found == null || take(found.key(), found.execution(), wakeup);
         } finally {
             synchronized (this) {
                 live.remove(serial);
+                space.onEnded(serial);
                 startQueued();
             }
         }
@@ -266,6 +276,12 @@ public final class JournalWorker implements PartWorker {
         if (replayed && leader.accepting() && runnable(serial) != null) {
             offer(serial);
         }
+    }
+
+    private synchronized void onRead(long serial, @Nullable Found found) {
+        Execution run = found == null ? null : found.execution();
+        space.onRead(serial, run == null ? 0 : run.origin().spec().input().size() + run.bytes());
+        startQueued();
     }
 
     /** Replays a run, or returns false if this node cannot. */
