@@ -57,13 +57,13 @@ public final class Generation {
     }
 
     /**
-     * Returns the first term of a group of which a node has stored nothing. That is 1 until one of its groups has had a
-     * leader, and then follows the generation in which the cluster has begun or was recovered.
+     * Returns the first term of a group of which a node has stored nothing. That is 1 while it has no log at all, and
+     * then follows the generation in which the cluster has begun or was recovered.
      */
     public static long addedTerm(LogStore log) {
         List<Long> terms = log.groups().stream()
                 .map(log::restored)
-                .filter(group -> isEstablished(group.terms().lastIndex()))
+                .filter(group -> group.terms().lastIndex() > 0)
                 .map(group -> group.hardState().term())
                 .toList();
         return terms.stream()
