@@ -70,7 +70,7 @@ class FullHeapIT {
     }
 
     private static List<String> heap(String collector) {
-        return List.of("-Xmx192m", "-XX:+Use" + collector + "GC", "-XX:+ExitOnOutOfMemoryError");
+        return List.of("-Xmx192m", "-XX:-UseSerialGC", "-XX:+Use" + collector + "GC", "-XX:+ExitOnOutOfMemoryError");
     }
 
     @ParameterizedTest

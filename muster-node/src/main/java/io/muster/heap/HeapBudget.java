@@ -265,10 +265,15 @@ public final class HeapBudget {
         return usage != null && usage.isFull() && usage.bound() >= usage.at(HeapUsage.CRITICAL);
     }
 
+    /** Returns this node's own figures, or null while the replicated data is too small to matter. */
+    public @Nullable HeapUsage own() {
+        View known = view;
+        return known.reports.isEmpty() ? null : usage(known.reports.subList(0, 1));
+    }
+
     /** Returns this node's own figures if it must stay unready, because only larger members can hold the data. */
     public Optional<HeapUsage> tooSmall() {
-        View known = view;
-        return known.tooSmall ? Optional.of(usage(known.reports.subList(0, 1))) : Optional.empty();
+        return Optional.ofNullable(view.tooSmall ? own() : null);
     }
 
     /** Returns whether so many more bytes certainly fit. False means that garbage may be in their way. */
@@ -301,8 +306,7 @@ public final class HeapBudget {
 
     /** Returns whether snapshots and digests may hold copies of so many bytes. Otherwise they encode in place. */
     public boolean admitsCopies(long bytes) {
-        View known = view;
-        HeapUsage own = known.reports.isEmpty() ? null : usage(known.reports.subList(0, 1));
+        HeapUsage own = own();
         return own == null || own.measured() + bytes < own.at(HeapUsage.CRITICAL);
     }
 

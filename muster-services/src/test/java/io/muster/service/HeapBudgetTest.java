@@ -548,6 +548,16 @@ class HeapBudgetTest {
     }
 
     @Test
+    void aMemberThatIsFullerThanTheOthersIsListed() {
+        heaps.putAll(Map.of("n1", "16MiB", "n2", "16MiB"));
+        start();
+        put(0, 10);
+        sim.holdHeap("n2", () -> 9_500_000);
+        assertEquals(List.of("heap"), problems("this node's heap is full"));
+        put(10, 3);
+    }
+
+    @Test
     void equalFailuresShareTheirTexts() {
         start();
         IntStream.range(0, 20).forEach(i -> page("f" + i, -900));

@@ -167,7 +167,8 @@ public final class HeapMonitor {
         HeapUsage alone = budget.usage(List.of(own));
         boolean tooSmall = starting && smaller && alone.bound() - alone.evictable() >= alone.at(HeapUsage.FULL);
         starting &= tooSmall || !informed || held.containsValue(Standing.BEHIND);
-        boolean due = tooSmall && gauge.hasTime(now);
+        // A member that is fuller than the others refuses nothing, but must be able to say so.
+        boolean due = (tooSmall || own.retained() >= alone.at(HeapUsage.CRITICAL)) && gauge.hasTime(now);
 
         HeapBudget.View all = new HeapBudget.View(reports, "", false);
         String fullest = "";

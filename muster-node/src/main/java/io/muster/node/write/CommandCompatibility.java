@@ -24,6 +24,7 @@ import io.muster.node.peer.PeerRegistry;
 import io.muster.raft.Payload;
 import io.muster.release.ApplicationBuild;
 import io.muster.spi.CommandHandler;
+import io.muster.wire.FormatNumber;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -230,7 +231,10 @@ public final class CommandCompatibility {
         if (schemas != null) {
             schemas.tell(leader);
         }
-        return refusalOfImport(id, envelope);
+        // A leader of the previous release does not measure the heap.
+        boolean older = node.peerAdmission().peerRegistry().format(leader) < FormatNumber.CURRENT;
+        MusterException full = older ? refusalOfHeap(id, envelope) : null;
+        return full != null ? full : refusalOfImport(id, envelope);
     }
 
     /** Returns the exception with which this leader makes callers wait for a release, or null if it takes writes. */

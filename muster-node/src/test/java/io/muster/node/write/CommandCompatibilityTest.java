@@ -7,14 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.Outcome;
+import io.muster.OverloadedException;
 import io.muster.apply.BulkFormat;
 import io.muster.apply.Envelope;
+import io.muster.heap.HeapBudget;
+import io.muster.heap.HeapReport;
+import io.muster.heap.JvmHeap;
 import io.muster.node.fixture.Numbered;
 import io.muster.node.fixture.PlainPorts;
 import io.muster.node.peer.PeerRegistry;
 import io.muster.raft.Payload;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +54,19 @@ class CommandCompatibilityTest {
         assertNull(refusal(0), "it does not say what it is");
         node.meets(3, true, 1);
         assertNull(refusal(2), "a witness applies nothing");
+    }
+
+    @Test
+    void aFollowerChecksTheHeapForALeaderOfThePreviousRelease() {
+        HeapBudget budget = new HeapBudget(1000, new JvmHeap());
+        HeapReport full = new HeapReport("n1", 1000, 990, 990, 990, 0, Set.of("default"));
+        budget.publish(new HeapBudget.View(List.of(full), "default", false));
+        versions.within(new HeapAdmission("default", handler, budget, () -> 0));
+        node.meets(2, false, 1, 2);
+        Payload write = Payload.wrap(Envelope.command(ID, 0, null, Numbered.command(1)));
+        assertEquals(
+                OverloadedException.CODE,
+                versions.refusalToForward(2, ID, write).code());
     }
 
     @Test

@@ -79,5 +79,11 @@ public final class HeapKeeper implements ProblemSource {
                     + " %: remove data, or raise the heap";
             findings.add("heap", () -> List.of(ProblemKind.BUDGET_FILLING.inCluster("heap", cause, 1, usage.share())));
         }
+        HeapUsage own = budget.own();
+        if (usage != null && own != null && own.isFull() && !usage.isFull()) {
+            String cause = ServiceCodes.HEAP_NEARLY_FULL + " this node's heap is full, but another member has room, so"
+                    + " nothing is refused: find what only this node holds, or raise its heap";
+            findings.addOwn("heap", () -> List.of(ProblemKind.BUDGET_FILLING.onNode(node.id(), "heap", cause)));
+        }
     }
 }

@@ -190,7 +190,9 @@ public final class ShardModule implements ServiceModule, ProblemSource, Evictabl
                         long percent = 100 * usage.occupied() / usage.limit();
                         String detail = percent + " % of " + usage.limit() + " bytes; failures take " + usage.failures()
                                 + " bytes, and receipts " + usage.receipts();
+                        // A limit that the heap has lowered is the heap's problem.
                         return percent < ShardRunner.NEARLY_FULL_PERCENT
+                                        || usage.limit() < shards.limit(id).ceiling()
                                 ? List.of()
                                 : List.of(ProblemKind.BUDGET_FILLING.inCluster(
                                         id.name(),

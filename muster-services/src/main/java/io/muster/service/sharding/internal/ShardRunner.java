@@ -142,7 +142,9 @@ final class ShardRunner {
     /** Warns at 80 % of the limit, and again only after the shard has been below 70 %. */
     private void warnIfNearlyFull() {
         long percent = 100 * shards.usages().peek(id).occupied() / shards.maxBytes(id);
-        if (percent >= NEARLY_FULL_PERCENT && !nearlyFull) {
+        if (percent >= NEARLY_FULL_PERCENT
+                && !nearlyFull
+                && shards.maxBytes(id) == shards.limit(id).ceiling()) {
             Driver.LOG.log(
                     Level.WARNING,
                     ServiceCodes.SHARD_NEARLY_FULL + " " + id.name() + " holds " + percent
