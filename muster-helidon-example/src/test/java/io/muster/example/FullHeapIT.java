@@ -97,9 +97,10 @@ class FullHeapIT {
         NodeProcess first = cluster.node("n1");
         NodeProcess last = cluster.node("n3");
         int count = 0;
-        Answer answer;
-        while ((answer = first.http().within(TIMEOUT).put("/kv/k" + count, VALUE)).ok()) {
+        Answer answer = first.http().within(TIMEOUT).put("/kv/k0", VALUE);
+        while (answer.ok()) {
             count++;
+            answer = first.http().within(TIMEOUT).put("/kv/k" + count, VALUE);
         }
         assertTrue(answer.body().contains("the heap of the members"), answer.toString());
         assertTrue(count > 3000, count + " values");

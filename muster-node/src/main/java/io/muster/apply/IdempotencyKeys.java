@@ -93,10 +93,6 @@ public final class IdempotencyKeys {
         Parts plus(Parts other) {
             return new Parts(own + other.own, recent + other.recent, old + other.old, receipts + other.receipts);
         }
-
-        long total() {
-            return own + recent + old + receipts;
-        }
     }
 
     IdempotencyKeys(ApplyLimits limits, CommandHandler handler) {
