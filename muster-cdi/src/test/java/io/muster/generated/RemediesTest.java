@@ -65,7 +65,7 @@ class RemediesTest {
         }
         assertEquals(List.of(), remedy.missingIn(said), said);
         List<String> plain =
-                answers("plain", source.replaceAll("@(Replicated|Write|Read)\\b(\\(.*?\\))?", ""), config, 1);
+                answers("plain", source.replaceAll("@(Replicated|Write|Read|ClusterScheduled)\\b(\\(.*?\\))?", ""), config, 1);
         try (Warnings warnings = new Warnings()) {
             assertEquals(plain, answers("edited", remedy.source(true), remedy.config(true), 3));
             assertEquals(
@@ -104,6 +104,23 @@ class RemediesTest {
             assertEquals("[old]", answers("large", source, "", 1).getFirst());
             assertFalse(warnings.with("MUSTER-1415 Caller.apply").isEmpty());
         }
+    }
+
+    @Test
+    void aCallerThatIsTooLargeForTheOtherChecksMayNotSaveWhatItHasRead() {
+        String rules = IntStream.range(0, 40)
+                .mapToObj(rule -> IntStream.range(rule + 1, Math.min(40, rule + 9))
+                        .mapToObj(next -> "if (all.size() == " + next + ") { rule" + next + "(all); }")
+                        .collect(Collectors.joining(" ", "static void rule" + rule + "(List<String> all) {", "}")))
+                .collect(Collectors.joining(" ", "types ", ""));
+        String source = new Remedy(List.of(
+                        rules,
+                        "store @Replicated public void save(List<String> all) { log.clear(); log.addAll(all); }",
+                        "call List<String> all = store.log(); rule0(all); store.save(all);"))
+                .source(false);
+        String said = assertThrows(RuntimeException.class, () -> answers("large", source, "", 1))
+                .toString();
+        assertTrue(said.contains("MUSTER-1162 Caller.apply"), said);
     }
 
     @Test

@@ -196,7 +196,7 @@ class CopyChecksTest {
             cache.put("a", shelf.badge("a"));
         }
 
-        public void savesThroughAStream() {
+        public void errorSavesThroughAStream() {
             List<Badge> shown = shelf.shown();
             shown.add(new Badge());
             shelf.replace(shown.stream().toList());

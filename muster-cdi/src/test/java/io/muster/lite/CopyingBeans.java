@@ -177,6 +177,7 @@ final class CopyingBeans {
             return book;
         }
 
+        @DeterminismReviewed("MUSTER-1162: it has one caller")
         public Book quietSetsSameId(long id) {
             Book book = shelf.get(id);
             book.lend();
@@ -290,6 +291,7 @@ final class CopyingBeans {
             shelf.draft().lend();
         }
 
+        @DeterminismReviewed("MUSTER-1162: it has one caller")
         public Book quietUpdates() {
             Book book = shelf.get(1);
             book.lend();
@@ -297,13 +299,13 @@ final class CopyingBeans {
             return book;
         }
 
-        public void quietSavesChange() {
+        public void errorSavesChange() {
             Book book = shelf.get(1);
             book.lend();
             shelf.save(book);
         }
 
-        public void quietSavesField() {
+        public void warningSavesField() {
             Book book = shelf.get(1);
             book.lend();
             shelf.setLoans(1, book.loans);

@@ -174,9 +174,12 @@ class HarmlessCodeTest {
     }
 
     @Test
-    void aCallerMayUndoItsOwnChangeAndKeepWhatAWriteHasRemoved() {
+    void neitherAnUndoneChangeNorARemovedObjectCountsAsALostChange() {
         assertEquals(
-                List.of("error MUSTER-1134 Till.keepsMoved", "error MUSTER-1134 Till.removesAndThrows"),
+                List.of(
+                        "error MUSTER-1134 Till.keepsMoved",
+                        "error MUSTER-1134 Till.removesAndThrows",
+                        "error MUSTER-1162 Till.undoes"),
                 heads("", Baskets.class, Till.class));
     }
 

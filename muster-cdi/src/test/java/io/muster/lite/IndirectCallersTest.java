@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Replayable;
 import io.muster.cdi.Container;
+import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Warnings;
 import io.smallrye.mutiny.Uni;
@@ -83,8 +84,11 @@ class IndirectCallersTest {
     @Test
     void aChangeThatIsSavedDoesNotConcernTheCallers(@TempDir Path directory) throws Exception {
         String first = """
+                @Inject io.muster.service.lock.Locks locks;
                 public Item rename(UUID id, String name) {
-                    Item item = next.find(id); item.name = name; next.save(id, item); return item;
+                    try (var held = locks.lock("items").tryAcquire().orElseThrow()) {
+                        Item item = next.find(id); item.name = name; next.save(id, item); return item;
+                    }
                 }
                 """;
         assertLinear(directory, first, "public Item rename(UUID id, String name) { return next.rename(id, name); }");
@@ -580,7 +584,7 @@ class IndirectCallersTest {
             return relay.first();
         }
 
-        public void renamesAndSaves() {
+        public void errorRenamesAndSaves() {
             Card card = relay.first();
             relay.rename(card);
             relay.save(card);
@@ -623,12 +627,14 @@ class IndirectCallersTest {
             return draft.name;
         }
 
+        @DeterminismReviewed("MUSTER-1162: it has one caller")
         public void edit(Preview mode) {
             Card card = cards.first();
             card.name = "edited";
             mode.finish(this, card);
         }
 
+        @DeterminismReviewed("MUSTER-1162: it has one caller")
         public void move(Cards target) {
             Card card = cards.first();
             card.name = "moved";

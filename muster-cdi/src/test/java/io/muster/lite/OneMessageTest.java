@@ -3,14 +3,18 @@ package io.muster.lite;
 import static io.muster.lite.StrictnessTest.heads;
 import static io.muster.lite.StrictnessTest.messages;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.cache.CacheBuilder;
 import io.muster.cdi.Container;
 import io.muster.cdi.DeterminismReviewed;
+import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,6 +145,90 @@ class OneMessageTest {
                 first.contains(
                         "Move the fields Uploads.names, and what add, upload do to them, into a bean of their own"),
                 refusal);
+    }
+
+    @ApplicationScoped
+    public static class Mailer {
+        @Job
+        public void send(String guest) throws IOException {
+            Files.writeString(Path.of("spool"), guest + Instant.now());
+        }
+    }
+
+    @ApplicationScoped
+    public static class Seats {
+        private final List<String> guests = new ArrayList<>();
+
+        @Inject
+        Mailer mailer;
+
+        @Replicated
+        public void book(String guest) throws IOException {
+            guests.add(guest);
+            mailer.send(guest);
+        }
+    }
+
+    @Test
+    void aDirectCallOfAJobIsToldOnlyToEnqueueIt() throws IOException {
+        List<String> found = DeploymentMessages.deployBoth(Seats.class, Mailer.class);
+        assertEquals(1, found.size(), found::toString);
+        DeploymentMessages.assertEntry(
+                found, "MUSTER-1140 Seats.book(String): uses", "jobs.enqueue(Mailer::send, argument)", "mailer.send");
+    }
+
+    @ApplicationScoped
+    public static class Views {
+        private final com.google.common.cache.Cache<String, Integer> recent = CacheBuilder.newBuilder().build();
+
+        @Replicated
+        public void count(String page) {
+            recent.put(page, 1);
+        }
+    }
+
+    @Test
+    void aClassWithoutStorableDataIsNotToldToSplit() {
+        List<String> found = messages("error", Views.class);
+        assertEquals(1, found.size(), found::toString);
+        assertFalse(found.getFirst().contains("of their own"), found::toString);
+    }
+
+    public static class Parcel {
+        final List<Consumer<String>> watchers = new ArrayList<>();
+    }
+
+    @ApplicationScoped
+    public static class Depot {
+        private final Parcel next = new Parcel();
+
+        public Parcel next() {
+            return next;
+        }
+    }
+
+    @ApplicationScoped
+    public static class Couriers {
+        private final List<String> onDuty = new ArrayList<>();
+
+        @Inject
+        Depot depot;
+
+        @Replicated
+        public void signIn(String courier) {
+            onDuty.add(courier);
+        }
+
+        public Parcel pickUp() {
+            return depot.next();
+        }
+    }
+
+    @Test
+    void aClassThatHandsOnALiveObjectIsToldToSplit() {
+        List<String> found = DeploymentMessages.deployBoth(Couriers.class, Depot.class);
+        assertEquals(1, found.size(), found::toString);
+        assertTrue(found.getFirst().contains("Move the fields Couriers.onDuty"), found::toString);
     }
 
     @ApplicationScoped

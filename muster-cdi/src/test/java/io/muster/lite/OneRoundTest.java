@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.muster.ApplyContext;
 import io.muster.Replayable;
 import io.muster.cdi.Container;
-import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.LocalState;
 import io.muster.cdi.extension.model.Problems;
@@ -21,17 +20,14 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.inject.Inject;
-import jakarta.persistence.Entity;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -209,45 +205,6 @@ class OneRoundTest {
     @Test
     void onlyTheObserverOfAPublishedClassIsReported() {
         assertNamesHold(Packing.class);
-    }
-
-    @Entity
-    public static class Loan {
-        int weeks;
-    }
-
-    public abstract static class Archive {
-        final List<Loan> old = new ArrayList<>();
-    }
-
-    @ApplicationScoped
-    @DeterminismReviewed("MUSTER-1680: there is no database")
-    public static class ReviewedLoans extends Archive {
-        @Replicated
-        public void add(Loan loan) {
-            old.add(loan);
-        }
-    }
-
-    @ApplicationScoped
-    public static class Loans {
-        @Replicated
-        public void warningAdd(Loan loan) {}
-
-        @Replicated
-        @DeterminismReviewed("MUSTER-1680: it is detached")
-        public void add(Loan loan) {}
-
-        public void require(String id) {
-            UUID.fromString(id);
-        }
-    }
-
-    @Test
-    void theWarningAboutAnEntityCanBeAcknowledged() {
-        // Apart, because one message would cover both beans.
-        assertEquals(List.of(), deployBoth(ReviewedLoans.class));
-        assertNamesHold(Loans.class);
     }
 
     @ApplicationScoped

@@ -207,8 +207,8 @@ public final class Codecs {
         return JsonLikeShape.occursIn(codec.shape());
     }
 
-    /** Returns a warning for each JPA entity that the values of a codec can contain. */
+    /** Returns a message for each JPA entity that the values of a codec can contain. */
     public static List<String> jpaEntities(TypeCodec<?> codec) {
-        return JpaEntities.warnings(codec.shape());
+        return JpaEntities.messages(codec.shape());
     }
 }

@@ -60,6 +60,7 @@ public final class DeploymentErrors {
     public static final String NO_RESOURCE_METHOD = "MUSTER-1158";
     public static final String REQUEST_UNSEEN = "MUSTER-1159";
     public static final String DRAWN_KEY = "MUSTER-1161";
+    public static final String READ_THEN_WRITE = "MUSTER-1162";
     public static final String APPLY_BATCH_SIGNATURE = "MUSTER-1602";
     public static final String APPLY_BATCH_WRITES = "MUSTER-1603";
     public static final String MIGRATION = "MUSTER-1604";
@@ -82,6 +83,7 @@ public final class DeploymentErrors {
     public static final String SCHEDULED_SIGNATURE = "MUSTER-1612";
     public static final String SCHEDULE_TIMES = "MUSTER-1613";
     public static final String ADOPTED_METHOD = "MUSTER-1614";
+    public static final String SCHEDULE_READS_NODE = "MUSTER-1620";
     public static final String UNNAMED_COLLECTION = "MUSTER-1630";
     public static final String COLLECTION_DECLARATION = "MUSTER-1631";
     public static final String COLLECTION_TYPES_DIFFER = "MUSTER-1632";

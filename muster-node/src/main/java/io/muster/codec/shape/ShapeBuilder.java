@@ -280,8 +280,9 @@ public final class ShapeBuilder {
             return JsonLikeShape.OF_OBJECT;
         }
         if (json != null) {
-            if (own == null) {
-                JpaEntities.check(raw, place);
+            if (own == null && JpaEntities.refuses(raw, place)) {
+                return problem(
+                        CodecProblem.Kind.NOT_ENCODABLE, place, JpaEntities.reason(raw), JpaEntities.advice(raw));
             }
             Shape<?> shape = JsonTypes.covers(raw) ? json.shape(type, place, this) : TextScalars.TABLE.get(raw);
             if (shape == null) {

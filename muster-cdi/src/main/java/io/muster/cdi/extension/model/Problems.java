@@ -2,6 +2,7 @@ package io.muster.cdi.extension.model;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
+import io.muster.codec.shape.JpaEntities;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,8 +43,7 @@ public final class Problems {
             DeploymentWarnings.LIVENESS_NEEDS_QUORUM,
             DeploymentWarnings.EXCEPTION_NOT_WHOLE,
             DeploymentWarnings.ARGUMENT_NOT_SENDABLE,
-            DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT,
-            DeploymentWarnings.JPA_ENTITY);
+            DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT);
 
     /** The problems with a value or a call that is not plain data, from the most exact to the least. */
     private static final List<String> OVERLAPPING = List.of(
@@ -72,6 +73,7 @@ public final class Problems {
     /** Applies {@code muster.checks.determinism}, also to the problems so far. */
     public void configure(MusterConfig config) {
         onlyWarns = CdiKeys.onlyWarns(config);
+        JpaEntities.onlyWarn(onlyWarns);
     }
 
     /** Returns a copy for another run of a check. */
@@ -120,6 +122,10 @@ public final class Problems {
 
     /** Returns the cause of a problem. For a type, that is the end of its path and the reason, without the advice. */
     private static String cause(String code, String where, String what) {
+        Matcher entity = JpaEntities.IN_MESSAGE.matcher(what);
+        if (entity.find()) {
+            return entity.group();
+        }
         int last = where.lastIndexOf(": ");
         return OF_TYPES.contains(code) && last >= 0
                 ? where.substring(last) + what.split("\\. ", 2)[0]
@@ -184,6 +190,14 @@ public final class Problems {
         causes.forEach(cause -> leads.putIfAbsent(cause, advice));
     }
 
+    /** Returns the causes of the problems with the type of a field or a result, or with a part of it. */
+    public List<String> causesAt(String path) {
+        return found.stream()
+                .filter(each -> OF_TYPES.contains(each.code()) && (each.where() + ":").startsWith(path + ":"))
+                .map(DeploymentProblem::cause)
+                .toList();
+    }
+
     /** Returns whether a member has a problem with a code. */
     public boolean has(String code, String where) {
         return found.stream().anyMatch(problem -> problem.is(code, where));
@@ -223,7 +237,7 @@ public final class Problems {
             }
             worst = worst.with(worst.severity(), worst.what() + reviews.advice(worst, same));
             if (lead != null && led.add(lead)) {
-                String what = lead + ". This method " + worst.what();
+                String what = lead + (OF_TYPES.contains(worst.code()) ? ". The cause: " : ". This method ") + worst.what();
                 entries.add(led.size() - 1, worst.with(worst.severity(), what) + others(same, worst));
             } else {
                 entries.add(worst + others(same, worst));

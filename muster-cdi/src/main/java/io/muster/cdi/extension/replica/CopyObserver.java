@@ -63,7 +63,7 @@ final class CopyObserver {
                             + (callers.isEmpty() ? "a caller" : callers.getFirst())
                             + " got a copy of stored data, in which " + field
                             + " changed. No write got that change, so it"
-                            + " is lost. Make the change in a @Replicated method, or pass the changed object to one");
+                            + " is lost. Make the change in a @Replicated method");
         }
 
         /** Returns whether the code that got the result has ended, so that it will no longer save it. */

@@ -8,18 +8,15 @@ import io.muster.cdi.extension.model.Overrides;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
+import io.muster.cdi.extension.validation.checks.Callers;
 import io.muster.codes.DeploymentWarnings;
-import jakarta.enterprise.inject.Any;
-import jakarta.enterprise.inject.spi.BeanContainer;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -79,19 +76,13 @@ final class ScheduleCallCheck {
     }
 
     /** Checks the beans, the other injected classes, and the application's classes that their code uses. */
-    static void check(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
+    static void check(Collection<Class<?>> beans, List<Class<?>> all, Problems problems) {
         List<Scheduled> scheduled = beans.stream()
                 .filter(bean -> Overrides.mentions(bean, ClusterScheduled.class))
                 .flatMap(Scheduled::of)
                 .toList();
         if (!scheduled.isEmpty()) {
-            List<Class<?>> roots = new ArrayList<>(beans);
-            roots.addAll(problems.places().classes());
-            // A CDI Lite build records only the beans that use Muster.
-            container
-                    .getBeans(Object.class, Any.Literal.INSTANCE)
-                    .forEach(bean -> Optional.ofNullable(bean.getBeanClass()).ifPresent(roots::add));
-            new ScheduleCallCheck(scheduled, problems).walk(roots);
+            new ScheduleCallCheck(scheduled, problems).walk(all);
         }
     }
 
@@ -103,7 +94,7 @@ final class ScheduleCallCheck {
             if (seen.add(type) && isOfApplication(type)) {
                 open.addAll(List.of(type.getInterfaces()));
                 // A test may call the method to run it at a known time.
-                ClassFile.find(type).filter(file -> !isTest(type)).ifPresent(file -> inspect(type, file)
+                ClassFile.find(type).filter(file -> !Callers.isTest(type)).ifPresent(file -> inspect(type, file)
                         .forEach(name -> Classes.load(name, type).ifPresent(open::add)));
             }
         }
@@ -121,12 +112,6 @@ final class ScheduleCallCheck {
                                         .equals(Classes.rootPackage(bean.getPackageName()))
                                 || ClassMembers.declared(type::getDeclaredFields).stream()
                                         .anyMatch(field -> field.getType() == bean));
-    }
-
-    private static boolean isTest(Class<?> type) {
-        return ClassMembers.methods(type).stream()
-                .flatMap(method -> Stream.of(method.getAnnotations()))
-                .anyMatch(annotation -> annotation.annotationType().getName().matches("org\\.(junit|testng)\\..*"));
     }
 
     /** Reports the calls in a class, and returns the names of the classes that its code uses. */

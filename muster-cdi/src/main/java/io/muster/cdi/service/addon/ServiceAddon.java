@@ -4,6 +4,8 @@ import io.muster.MusterConfig;
 import io.muster.bytecode.Classes;
 import io.muster.cdi.extension.model.Addon;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.validation.checks.Callers;
+import io.muster.cdi.extension.validation.checks.ScheduleMemoryCheck;
 import io.muster.cdi.service.ActivityInterceptor;
 import io.muster.cdi.service.ActivityMethods;
 import io.muster.cdi.service.Adopted;
@@ -18,8 +20,10 @@ import jakarta.interceptor.InvocationContext;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
 
@@ -72,11 +76,18 @@ public final class ServiceAddon implements Addon {
     @Override
     public void checkCode(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
         WorkflowCodeCheck.check(beans, container, problems);
-        ScheduleCallCheck.check(beans, container, problems);
-        TransactionCheck.check(beans, container, problems);
+        // A CDI Lite build records only the beans that use Muster.
+        List<Class<?>> all = Stream.concat(beans.stream(), Callers.candidates(container, problems).stream())
+                .distinct()
+                .filter(type -> !Classes.isOfJdk(type) && !Classes.isOfMuster(type))
+                .sorted(Comparator.comparing(Class::getName))
+                .toList();
+        ScheduleCallCheck.check(beans, all, problems);
+        ScheduleMemoryCheck.check(beans, all, container, problems);
+        TransactionCheck.check(beans, all, container, problems);
         if (!Boolean.parseBoolean(
                 property("quarkus.quartz.clustered").orElse("").strip())) {
-            TimerCheck.check(beans, container, problems);
+            TimerCheck.check(beans, all, container, problems);
         }
     }
 

@@ -18,8 +18,6 @@ import io.muster.cdi.extension.validation.flow.ReceiverWalk;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codes.DeploymentWarnings;
 import jakarta.enterprise.event.Event;
-import jakarta.enterprise.inject.Any;
-import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.io.IOException;
 import java.lang.reflect.Executable;
@@ -30,7 +28,6 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -57,29 +54,18 @@ final class TimerCheck {
         this.values = new InjectedValues(container, true);
     }
 
-    static void check(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
+    static void check(Collection<Class<?>> beans, List<Class<?>> all, BeanContainer container, Problems problems) {
         for (Class<?> bean : beans) {
             for (Method timer : ClassMembers.methods(bean)) {
                 if (Stream.of(timer.getAnnotations())
                         .anyMatch(each -> ClassMembers.isQuarkusSchedule(
                                 each.annotationType().getName()))) {
-                    TimerCheck check = new TimerCheck(all(beans, container), container);
+                    TimerCheck check = new TimerCheck(all, container);
                     check.walk(bean, timer, new InjectedBeans(container, beans));
                     check.report(bean, timer, problems);
                 }
             }
         }
-    }
-
-    /** Returns all beans of the application. A CDI Lite build records only those that use Muster. */
-    private static List<Class<?>> all(Collection<Class<?>> recorded, BeanContainer container) {
-        Stream<Class<?>> others = container.getBeans(Object.class, Any.Literal.INSTANCE).stream()
-                .<Class<?>>map(Bean::getBeanClass)
-                .filter(Objects::nonNull);
-        return Stream.concat(recorded.stream(), others)
-                .distinct()
-                .filter(type -> !Classes.isOfJdk(type) && !Classes.isOfMuster(type))
-                .toList();
     }
 
     private void walk(Class<?> bean, Method timer, InjectedBeans injected) {
@@ -151,6 +137,6 @@ final class TimerCheck {
                 bean.getSimpleName() + "." + timer.getName(),
                 "has Quarkus's @Scheduled, so it runs on every node"
                         + (actions.isEmpty() ? "" : ", and each node calls " + actions.first())
-                        + ". To run it on one, use @ClusterScheduled");
+                        + ". To run it on one, use @ClusterScheduled. A timer that serves its own node can stay");
     }
 }

@@ -16,9 +16,7 @@ import io.muster.service.job.Jobs;
 import io.muster.service.workflow.Workflows;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.TransactionPhase;
-import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Stereotype;
-import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -29,7 +27,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -63,18 +60,12 @@ final class TransactionCheck {
     }
 
     /** Checks the transactional methods of all beans, if the application has a job or a workflow. */
-    static void check(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
+    static void check(Collection<Class<?>> beans, List<Class<?>> all, BeanContainer container, Problems problems) {
         InjectedBeans injected = new InjectedBeans(container, beans);
         if (beans.stream()
                 .anyMatch(bean -> bean.isAnnotationPresent(Workflow.class) || Overrides.mentions(bean, Job.class))) {
-            // A CDI Lite build records only the beans that use Muster.
-            Stream<Class<?>> others = container.getBeans(Object.class, Any.Literal.INSTANCE).stream()
-                    .<Class<?>>map(Bean::getBeanClass)
-                    .filter(Objects::nonNull);
-            Stream.concat(beans.stream(), others)
-                    .distinct()
+            all.stream()
                     .filter(TransactionCheck::mayCallServices)
-                    .sorted(Comparator.comparing(Class::getName))
                     .forEach(bean -> new TransactionCheck(bean, problems).check(injected));
         }
     }

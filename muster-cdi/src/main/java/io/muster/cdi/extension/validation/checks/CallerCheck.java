@@ -42,6 +42,8 @@ final class CallerCheck {
     private final Severity certain;
     private final Problems problems;
     private final Set<BeanEffects.Effect> called = new HashSet<>();
+    private final SavedTypes savedTypes = new SavedTypes();
+    private final ReadThenWriteCheck saves;
 
     /** The fields as the callers of one package see them, and the filter that all packages of an archive share. */
     private record Scope(LocalFields local, CallerFilter filter) {}
@@ -56,6 +58,7 @@ final class CallerCheck {
         this.data = data;
         this.certain = certain;
         this.problems = problems;
+        this.saves = new ReadThenWriteCheck(effects, savedTypes);
     }
 
     void run(Deployment deployment, BeanContainer container, CodeWalk code) {
@@ -63,9 +66,7 @@ final class CallerCheck {
         Map<Class<?>, List<Method>> callers = new LinkedHashMap<>();
         Callers.of(deployment.byClass().keySet(), container, problems, code)
                 .forEach(type -> callers.put(type, ClassMembers.methods(type)));
-        // A test may change a copy on purpose, to show that the state stays the same.
-        callers.values().removeIf(methods -> methods.stream()
-                .anyMatch(method -> hasAnnotation(method, "org\\.(junit|testng)\\..*")));
+        callers.keySet().removeIf(Callers::isTest);
         Function<Class<?>, LocalFields> fields = type -> {
             LocalFields local = new LocalFields(type, code, new InjectedValues(container, true), (bean, field) -> true);
             local.changed().addAll(data.staticRecords());
@@ -78,7 +79,7 @@ final class CallerCheck {
                 CallerFilter filter = filters.stream()
                         .filter(each -> each.local().application().isSameFor(type))
                         .findFirst()
-                        .orElseGet(() -> new CallerFilter(fields.apply(type), effects, this));
+                        .orElseGet(() -> new CallerFilter(fields.apply(type), effects, this, saves));
                 filters.add(filter);
                 filter.local().addSubclassesNamedBy(type);
                 byPackage.put(type.getPackageName(), new Scope(fields.apply(type), filter));
@@ -104,13 +105,14 @@ final class CallerCheck {
                     .filter(each -> each.getParameterCount() > 0)
                     .ifPresent(each -> checkConstructor(type, each, scope.local()));
         });
+        saves.report(problems);
         new ObserverCheck(effects, container, fields, certain, problems)
                 .run(deployment.byClass().keySet());
         effects.all().forEach(this::checkRouted);
     }
 
     private void checkRouted(BeanEffects.Effect effect) {
-        Class<?> bean = effect.flow().application().bean();
+        Class<?> bean = effect.bean();
         new CallerRoleCheck(bean, effect.method(), effect.where(), problems).inBean(effect);
         new LocatorCheck(effect.flow(), effect.method(), effect.where(), certain, problems).run();
         if (!effect.write()) {
@@ -136,11 +138,12 @@ final class CallerCheck {
         try {
             data.reportResult(
                     where, flow.analyzeCaller(method, type, effects), data.staticRecords(), certain, problems);
+            saves.check(type, method, flow);
             checkCopies(flow, where, !type.isAnnotationPresent(RequestScoped.class), problems);
             new LocatorCheck(flow, method, where, certain, problems).run();
             new KeyedBlockCheck(flow, where, keyed, false, certain, problems).run();
         } catch (IOException | RuntimeException | LinkageError e) {
-            if (!flow.trace().calls.isEmpty()) {
+            if (!savesInOutline(type, method, local) && !flow.trace().calls.isEmpty()) {
                 problems.report(
                         Severity.ADVICE,
                         DeploymentWarnings.NOT_ANALYZED,
@@ -152,9 +155,20 @@ final class CallerCheck {
         for (Trace.Call call : flow.trace().calls) {
             called.add(call.effect());
             new LocalTimeCheck(effects, problems)
-                    .check(call.effect().flow().application().bean(), flow, where);
+                    .check(call.effect().bean(), flow, where);
             new CallerRoleCheck(type, method, where, problems).inCaller(flow, call);
         }
+    }
+
+    /** Checks only the order of the calls in a method that is too large for the other checks. */
+    private boolean savesInOutline(Class<?> type, Method method, LocalFields local) {
+        DataFlow flow = local.flow(DataFlow.Role.OUTSIDE).outline();
+        try {
+            flow.analyzeCaller(method, type, effects);
+        } catch (IOException | RuntimeException | LinkageError e) {
+            // The calls that were found so far are checked.
+        }
+        return saves.check(type, method, flow);
     }
 
     /** Returns whether a method and its callees have a finding with a copy. It reports nothing. */
@@ -168,7 +182,7 @@ final class CallerCheck {
     }
 
     private void checkCopies(DataFlow flow, String where, boolean outlivesRequest, Problems found) {
-        new CopyCheck(flow, where, certain, found).run();
+        new CopyCheck(flow, savedTypes, where, found).run();
         new IdentityCheck(flow, where, certain, found).inCaller();
         if (outlivesRequest) {
             new KeptResultCheck(flow, where, found).run();

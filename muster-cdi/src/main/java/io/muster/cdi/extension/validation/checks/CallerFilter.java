@@ -47,6 +47,7 @@ final class CallerFilter {
     private final LocalFields local;
     private final BeanEffects effects;
     private final CallerCheck check;
+    private final ReadThenWriteCheck saves;
     private final Map<Target, Summary> summaries = new HashMap<>();
     private final Set<Summary> pending = new LinkedHashSet<>();
     private final Map<Class<?>, Boolean> overriding = new HashMap<>();
@@ -54,10 +55,11 @@ final class CallerFilter {
 
     private record Target(Class<?> bean, Method method) {}
 
-    CallerFilter(LocalFields local, BeanEffects effects, CallerCheck check) {
+    CallerFilter(LocalFields local, BeanEffects effects, CallerCheck check, ReadThenWriteCheck saves) {
         this.local = local;
         this.effects = effects;
         this.check = check;
+        this.saves = saves;
     }
 
     LocalFields local() {
@@ -148,6 +150,12 @@ final class CallerFilter {
         private final Set<Summary> callers = new LinkedHashSet<>();
         private final Set<Sharing.Fact> facts = EnumSet.noneOf(Sharing.Fact.class);
         private final Map<Trace.BeanCall, Set<Sharing.Fact>> skipped = new HashMap<>();
+        /** The methods of replicated beans that the method and its callees call. */
+        private final Set<BeanEffects.Effect> reached = new HashSet<>();
+
+        /** The calls of those methods. The site of a skipped call stands for all calls of its callee. */
+        private final Set<Trace.Call> calls = new HashSet<>();
+
         /** The objects that the method shares with the callees that were skipped. */
         private Value exchanged = Value.NONE;
 
@@ -167,6 +175,7 @@ final class CallerFilter {
                 markRelevant();
             }
             skipped.clear();
+            calls.clear();
             exchanged = Value.NONE;
         }
 
@@ -186,11 +195,15 @@ final class CallerFilter {
                 return true;
             }
             Sharing sharing = new Sharing(flow, target.method(), skipped);
-            if (facts.addAll(sharing.exposed())) {
+            calls.addAll(flow.trace().calls);
+            calls.removeIf(call -> call.site().chain().reviewed());
+            boolean reachesMore = reached.addAll(calls.stream().map(Trace.Call::effect).toList());
+            if (facts.addAll(sharing.exposed()) || reachesMore) {
                 // Only recursive and very deep calls have used the summary before its analysis.
                 pending.addAll(callers);
             }
             return sharing.sendsForeign()
+                    || saves.suspects(flow.sites(), calls)
                     || (sharing.isSuspect() && check.misusesCopy(target.bean(), target.method(), local));
         }
 
@@ -230,6 +243,7 @@ final class CallerFilter {
             Summary callee = summary(new Target(call.bean(), method), calls);
             callee.callers.add(this);
             skipped.put(call, callee.facts);
+            callee.reached.forEach(effect -> this.calls.add(new Trace.Call(call.site(), effect, List.of())));
             if (callee.relevant) {
                 markRelevant();
             }

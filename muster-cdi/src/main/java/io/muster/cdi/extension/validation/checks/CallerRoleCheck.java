@@ -233,7 +233,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                 || (creates && !has(".*\\.(Request|Session|Conversation|View|Transaction)Scoped"));
     }
 
-    private static boolean observesStart(Class<?> type, Executable method) {
+    static boolean observesStart(Class<?> type, Executable method) {
         return marksStart(method)
                 || (method.isAnnotationPresent(PostConstruct.class) && marksStart(type))
                 || Stream.of(method.getParameters())

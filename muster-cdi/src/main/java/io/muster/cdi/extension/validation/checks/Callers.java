@@ -1,11 +1,13 @@
 package io.muster.cdi.extension.validation.checks;
 
+import io.muster.bytecode.Classes;
 import io.muster.cdi.CallOptions;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.validation.flow.ApplicationClasses;
 import io.muster.cdi.extension.validation.flow.CodeWalk;
 import io.muster.cdi.extension.validation.flow.CopyObjects;
+import io.muster.codec.type.TypeVariables;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
@@ -25,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the classes of an application that can call its replicated beans. */
-final class Callers {
+public final class Callers {
     private Callers() {}
 
     /**
@@ -50,6 +52,12 @@ final class Callers {
                 open.put(type, references(type, code));
             }
         }
+        for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
+            products(bean, open.getOrDefault(bean.getBeanClass(), Set.of()))
+                    .filter(type -> replicated.stream().noneMatch(type::isAssignableFrom))
+                    .forEach(type -> open.put(type, references(type, code)));
+        }
+
         List<Class<?>> callers = new ArrayList<>();
         List<Class<?>> next;
         do {
@@ -65,13 +73,31 @@ final class Callers {
     }
 
     /** Returns the classes of all beans, and the other classes that the container injects. */
-    static Set<Class<?>> candidates(BeanContainer container, Problems problems) {
+    public static Set<Class<?>> candidates(BeanContainer container, Problems problems) {
         Set<Class<?>> all = new LinkedHashSet<>();
         for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
             Optional.ofNullable(bean.getBeanClass()).ifPresent(all::add);
         }
         all.addAll(problems.places().classes());
         return all;
+    }
+
+    /** Returns whether a class is a test, which may change a copy or call a schedule on purpose. */
+    public static boolean isTest(Class<?> type) {
+        return ClassMembers.methods(type).stream()
+                .anyMatch(method -> ApplicationClasses.hasAnnotation(method, "org\\.(junit|testng)\\..*"));
+    }
+
+    /** Returns the classes that a producer may instantiate, among those that its class names. */
+    private static Stream<Class<?>> products(Bean<?> bean, Set<String> named) {
+        List<Class<?>> types =
+                bean.getTypes().stream().<Class<?>>map(TypeVariables::erasure).toList();
+        return named.stream()
+                .filter(name -> !types.contains(bean.getBeanClass()) && !CodeWalk.isForeign(name))
+                .<Class<?>>flatMap(name -> Classes.load(name, bean.getBeanClass()).stream())
+                .filter(type -> !Modifier.isAbstract(type.getModifiers())
+                        && Classes.sameApplication(type, bean.getBeanClass())
+                        && types.stream().allMatch(each -> each.isAssignableFrom(type)));
     }
 
     private static boolean injects(Class<?> type, Class<?> bean) {

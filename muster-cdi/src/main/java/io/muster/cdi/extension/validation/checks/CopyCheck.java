@@ -35,13 +35,13 @@ import java.util.stream.Stream;
  * prints, keeps or passes on the argument, or if the argument may have had that value already.
  */
 record CopyCheck(
-        DataFlow flow, Heap heap, Trace trace, Sites sites, String where, Severity certain, Problems problems) {
+        DataFlow flow, Heap heap, Trace trace, Sites sites, SavedTypes types, String where, Problems problems) {
     /** Matches the operations that a caller may use only for their result. */
     private static final Pattern TAKES =
             Pattern.compile("\\w+\\.(poll\\w*|pop|removeFirst|removeLast|computeIfAbsent)");
 
-    CopyCheck(DataFlow flow, String where, Severity certain, Problems problems) {
-        this(flow, flow.heap(), flow.trace(), flow.sites(), where, certain, problems);
+    CopyCheck(DataFlow flow, SavedTypes types, String where, Problems problems) {
+        this(flow, flow.heap(), flow.trace(), flow.sites(), types, where, problems);
     }
 
     void run() {
@@ -58,35 +58,31 @@ record CopyCheck(
             return;
         }
         for (HeapObject object : change.target().objects()) {
-            boolean result = call.returnsState(object);
+            boolean result = call.returnsState(object) && !call.effect().takesResult();
             if ((result || (sites.precedes(call.site(), change.site()) && isKept(call, object)))
-                    && !isSaved(call, change, object)
-                    && !isUndo(change, object)) {
+                    && !isSaved(call, change, object)) {
                 boolean dropped = !isHandedOn(call, change, object)
                         && reads(change, object).findAny().isEmpty()
                         && !TAKES.matcher(change.operation()).matches();
                 report(
-                        dropped ? certain : Severity.WARNING,
+                        dropped ? Severity.HAZARD : Severity.WARNING,
                         DeploymentErrors.COPY_CHANGED,
-                        Sites.beside(change.site(), call.site()),
+                        cause(change, call),
                         "changes " + (result ? "the result of " : "an object that it has passed to ")
                                 + call.effect().where() + " by " + change.operation()
                                 + ". The bean has another copy, so the change is lost. Make the change in a"
-                                + " @Replicated method, or pass the changed object to one");
+                                + " @Replicated method");
             }
         }
     }
 
-    /** Returns whether a caller that gives up removes what it has added itself. */
-    private boolean isUndo(Change change, HeapObject object) {
-        return change.operation().matches("\\w+\\.remove(First|Last)?")
-                && sites.leadsToThrow(change.site())
-                && stores(object, change.slot())
-                        .filter(added -> added.operation().matches("\\w+\\.(add|put)\\w*"))
-                        // The removal may be in an exception handler, to which no jump leads.
-                        .anyMatch(added ->
-                                added.site().chain().equals(change.site().chain())
-                                        && added.site().index() < change.site().index());
+    /** Returns the last line on the way to a change in the class that has made the call. */
+    private static Site cause(Change change, Call call) {
+        Site caller = Sites.beside(change.site(), call.site());
+        return change.site().path().stream()
+                .dropWhile(step -> !step.equals(caller))
+                .takeWhile(step -> step.chain().type() == caller.chain().type())
+                .reduce(caller, (outer, inner) -> inner);
     }
 
     /** Returns whether a write stores an object, as an argument, as a part of one, or as an element of one. */
@@ -132,39 +128,21 @@ record CopyCheck(
                                 && sites.precedes(returned.site(), load.site()));
     }
 
-    /** Returns whether the changed object, or a value that is read from it, goes to a write or comes from one. */
+    /**
+     * Returns whether a changed object goes to a write or comes from one. {@link ReadThenWriteCheck} judges a caller
+     * that saves the type of a result.
+     */
     private boolean isSaved(Call origin, Change change, HeapObject object) {
         return trace.calls.stream()
                 .filter(call -> call.effect().write())
-                .anyMatch(write -> sites.precedes(change.site(), write.site())
-                        ? passes(write, object)
-                                || passesContents(change, object, write)
-                                || mayPassValue(origin, change, object, write)
-                        : passes(write, object)
-                                && write.effect().fills().stream()
-                                        .anyMatch(fill -> fill.slot().equals(change.slot())));
-    }
-
-    /** Returns whether a write gets another container that was made from the elements of a changed one. */
-    private boolean passesContents(Change change, HeapObject object, Call write) {
-        Set<HeapObject> elements = heap.reachable(heap.stored(object, Heap.ELEMENTS));
-        return change.slot().equals(Heap.ELEMENTS)
-                && write.arguments().stream()
-                        .flatMap(argument -> heap.reachable(argument).stream())
-                        .filter(HeapObject.Local.class::isInstance)
-                        .flatMap(made -> heap.reachable(heap.stored(made, Heap.ELEMENTS)).stream())
-                        .anyMatch(each -> each instanceof HeapObject.Given && elements.contains(each));
-    }
-
-    /** Returns whether a write of the same bean takes the type of a changed value that the caller has read again. */
-    private boolean mayPassValue(Call origin, Change change, HeapObject object, Call write) {
-        return write.effect().flow().application().bean()
-                        == origin.effect().flow().application().bean()
-                && loads(object, change.slot())
-                        .filter(read -> sites.precedes(change.site(), read) && sites.precedes(read, write.site()))
-                        .flatMap(read -> Stream.ofNullable(sites.use(read)))
-                        .anyMatch(field -> Stream.of(write.effect().method().getParameterTypes())
-                                .anyMatch(type -> type.descriptorString().equals(field.descriptor())));
+                .anyMatch(write -> (origin.returns(object)
+                                && sites.precedes(origin.site(), write.site())
+                                && !sites.precedes(write.site(), change.site())
+                                && types.saves(origin, write))
+                        || (passes(write, object)
+                                && (sites.precedes(change.site(), write.site())
+                                        || write.effect().fills().stream()
+                                                .anyMatch(fill -> fill.slot().equals(change.slot())))));
     }
 
     /** Returns the instructions that read what a change has stored. */
@@ -212,7 +190,7 @@ record CopyCheck(
                             .filter(stale)
                             .findFirst())
                     .ifPresent(site -> report(
-                            isCertain ? certain : Severity.WARNING,
+                            isCertain ? Severity.HAZARD : Severity.WARNING,
                             DeploymentErrors.ARGUMENT_CHANGED,
                             Sites.beside(site, call.site()),
                             "uses an argument after " + call.effect().where() + ", called at "

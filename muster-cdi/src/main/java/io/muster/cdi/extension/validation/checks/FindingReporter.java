@@ -9,7 +9,9 @@ import io.muster.cdi.extension.validation.flow.CallTable;
 import io.muster.cdi.extension.validation.flow.ChangeOrder;
 import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.DataFlow.Findings;
+import io.muster.cdi.extension.validation.flow.FieldModel;
 import io.muster.cdi.extension.validation.flow.Heap;
+import io.muster.cdi.extension.validation.flow.LocalFields;
 import io.muster.cdi.extension.validation.flow.Nondeterminism;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import io.muster.cdi.extension.validation.flow.Trace;
@@ -60,7 +62,7 @@ record FindingReporter(
                             CodeCheck.cause(where)));
         }
         for (Nondeterminism source : findings.sources()) {
-            if (source.kind() == Kind.UNKNOWN && source.field() == null) {
+            if (source.kind() == Kind.UNKNOWN && source.field() == null && !callsUnstorableField(source)) {
                 source.report(
                         problems,
                         Severity.WARNING,
@@ -85,6 +87,7 @@ record FindingReporter(
                         source.kind() != Kind.SETTING && !source.kind().isImplicit())
                 .filter(source -> (source.kind() != Kind.THREADS && source.kind() != Kind.UNKNOWN)
                         || !flow.trace().handedOver.contains(source.fix().place()))
+                .filter(source -> !callsUnstorableField(source))
                 .filter(source -> !(ownStorage && (source.kind() == Kind.IO || source.kind() == Kind.FILES)))
                 .sorted(Comparator.comparing(source -> source.kind() == Kind.REQUEST
                         ? !needed.contains(source)
@@ -136,6 +139,14 @@ record FindingReporter(
         }
     }
 
+    /** Returns whether an unknown call goes to the type of a state field that must be replaced anyway. */
+    private boolean callsUnstorableField(Nondeterminism source) {
+        return source.kind() == Kind.UNKNOWN
+                && LocalFields.fields(flow.application().bean()).stream()
+                        .anyMatch(field -> source.what().startsWith(field.getType().getSimpleName() + ".")
+                                && !problems.causesAt(FieldModel.name(field)).isEmpty());
+    }
+
     /** Reports the settings that a write depends on, as problems of a cluster without releases. */
     void settings() {
         findings.reached().forEach((source, target) -> {
@@ -160,7 +171,7 @@ record FindingReporter(
                         DeploymentErrors.REQUEST_IN_WRITE,
                         source,
                         ", but a write runs on every node, without the request or the thread of its caller");
-            case HTTP, SEND, SERVICE -> report(certain, DeploymentErrors.EFFECT_IN_WRITE, source, ". " + EVERY_NODE);
+            case HTTP, SEND, JOB, SERVICE -> report(certain, DeploymentErrors.EFFECT_IN_WRITE, source, ". " + EVERY_NODE);
             case HINT -> report(Severity.WARNING, DeploymentErrors.EFFECT_IN_WRITE, source, ". " + EVERY_NODE);
             case GAUGE ->
                 report(

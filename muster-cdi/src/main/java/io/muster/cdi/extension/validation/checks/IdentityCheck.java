@@ -14,7 +14,6 @@ import io.muster.cdi.extension.validation.flow.JdkModel;
 import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.cdi.extension.validation.flow.Trace.Comparison;
-import io.muster.cdi.extension.validation.flow.Trace.Comparison.Goal;
 import io.muster.cdi.extension.validation.flow.Value;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codes.DeploymentErrors;
@@ -205,7 +204,7 @@ record IdentityCheck(DataFlow flow, String where, Severity certain, Problems pro
         // The JDK shares the boxes of small numbers, so their comparison may work.
         boolean boxed = type.getPackageName().equals("java.lang") && type != String.class && !type.isArray();
         problems.report(
-                always && !boxed && comparison.goal() != Goal.STORE ? certain : Severity.WARNING,
+                always && !boxed && !comparison.inserts() ? certain : Severity.WARNING,
                 DeploymentErrors.COMPARED_BY_IDENTITY,
                 where,
                 "compares instances of " + name + " by identity, with " + comparison.operation() + " in "

@@ -27,6 +27,7 @@ import io.muster.cdi.extension.validation.flow.LocalFields;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import io.muster.cdi.extension.validation.flow.Remedies;
 import io.muster.cdi.extension.validation.flow.Trace;
+import io.muster.cdi.extension.validation.flow.Value;
 import io.muster.codec.Codecs;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
@@ -306,7 +307,10 @@ public final class LocalValueCheck {
                         "has initialization code that is not checked for determinism. Review it yourself"));
     }
 
-    /** Tells a class whose writes do I/O to give up its state, which fixes all those calls at once. */
+    /**
+     * Tells a class with storable data to give it up, if its writes do I/O or it hands on the objects of other beans.
+     * That fixes all those problems at once.
+     */
     private void adviseSplit() {
         Set<String> causes = new HashSet<>();
         Set<String> fields = new TreeSet<>();
@@ -319,16 +323,23 @@ public final class LocalValueCheck {
             }
             analysis.findings().sources().stream()
                     .filter(source -> source.kind().isEffect() || trace.effects.contains(source))
+                    .filter(source -> source.kind() != Kind.JOB)
                     .forEach(source -> Stream.of(certain, Severity.WARNING)
                             .map(source::cause)
                             .forEach(causes::add));
+            Value result = analysis.flow().returned();
+            if (result.has(HeapObject.Shared.class) || result.has(HeapObject.Held.class)) {
+                causes.addAll(problems.causesAt(bean.javaClass().getSimpleName() + "." + method.getName() + ": result"));
+            }
         });
+
+        fields.removeIf(id -> !problems.causesAt(id).isEmpty());
         if (!fields.isEmpty() && bean.own() == null) {
             problems.lead(
                     causes,
-                    "its class mixes state with I/O. Move the fields " + String.join(", ", fields) + ", and what "
-                            + String.join(", ", methods) + " do to them, into a bean of their own with @Replicated"
-                            + " methods. Keep the I/O here, without @Replicated, and inject that bean");
+                    "its class mixes state with I/O or live objects. Move the fields " + String.join(", ", fields)
+                            + ", and what " + String.join(", ", methods) + " do to them, into a bean of their own with"
+                            + " @Replicated methods. Keep the rest here, without @Replicated, and inject that bean");
         }
     }
 

@@ -304,13 +304,13 @@ public final class DeploymentReader {
 
     private void checkEntities(ReplicatedBean<?> bean) {
         BiConsumer<String, TypeCodec<?>> check = (where, codec) -> Codecs.jpaEntities(codec)
-                .forEach(text ->
-                        problems.report(Severity.WARNING, DeploymentWarnings.JPA_ENTITY, where, text, "", text));
+                .forEach(text -> problems.report(Severity.HAZARD, DeploymentWarnings.JPA_ENTITY, where, text));
         bean.state().fields().forEach(field -> check.accept(field.id(), field.codec()));
         for (BeanMethod method : bean.methods()) {
             if (method instanceof BeanMethod.WriteMethod write) {
                 write.arguments().codecs().forEach(codec -> check.accept(write.where(), codec));
             }
+            Optional.ofNullable(method.result()).ifPresent(codec -> check.accept(method.where(), codec));
         }
     }
 

@@ -33,6 +33,17 @@ public final class BeanEffects {
 
     /** One method with its finished analysis. */
     public record Effect(Method method, String where, boolean write, DataFlow flow) {
+        public Class<?> bean() {
+            return flow.application().bean();
+        }
+
+        /** Returns whether the method removes from the state, and stores nothing. */
+        public boolean onlyRemoves() {
+            return flow.trace().storesNothing()
+                    && flow.trace().changes.stream()
+                            .anyMatch(change -> change.operation().matches("\\w+\\.(remove|retain)\\w*"));
+        }
+
         /** Returns whether a part of the result is a part of the state, and not a copy that the method has made. */
         public boolean returnsState(List<String> path) {
             return flow.heap().isKept(flow.heap().follow(flow.returned(), path));

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation.flow;
 
+import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -79,12 +80,15 @@ public final class CallChain {
         return caller == null ? method : caller.start();
     }
 
+    /** Returns the last method, or null if reflection does not know it. */
+    public @Nullable Executable executable() {
+        return ApplicationClasses.executable(type, method);
+    }
+
     /** Returns the last method as the subject of a message. A constructor has the name of its class. */
     public String member() {
         return simpleName(type)
-                + (ApplicationClasses.executable(type, method) instanceof Method named
-                        ? "." + id(named, named.getParameterCount())
-                        : "");
+                + (executable() instanceof Method named ? "." + id(named, named.getParameterCount()) : "");
     }
 
     public boolean reviewed() {

@@ -4,6 +4,7 @@ import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
+import io.muster.cdi.Job;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import io.muster.codec.type.TypeVariables;
@@ -59,6 +60,9 @@ public final class DataFlow {
 
     private Value result = Value.NONE;
     private int steps;
+
+    /** The results of the methods that call no replicated bean. It is null unless the analysis is an outline. */
+    private @Nullable Map<List<Object>, Value> withoutCalls;
 
     /** What the analyzed code is. */
     public enum Role {
@@ -153,6 +157,15 @@ public final class DataFlow {
     public Findings analyzeCaller(Executable method, Class<?> type, BeanEffects effects) throws IOException {
         replicated = effects;
         return analyze(method, type, new HeapObject.Shared(type, true));
+    }
+
+    /**
+     * Makes this analysis of a caller interpret each method that calls no replicated bean only once. Its trace then has
+     * all calls of replicated beans, but not all changes.
+     */
+    public DataFlow outline() {
+        withoutCalls = new HashMap<>();
+        return this;
     }
 
     /** Analyzes a method that is declared or inherited by {@code type}. */
@@ -320,6 +333,19 @@ public final class DataFlow {
 
     /** Records a non-deterministic input and returns its value. */
     Value source(Context context, Kind kind, String what, String remedy) {
+        List<CallChain.Site> path = context.site().path();
+        for (int at = 1; role == Role.WRITE && (kind.alwaysReported() || kind.crossesBoundary()) && at < path.size(); at++) {
+            CallChain callee = path.get(at).chain();
+            if (callee.executable() instanceof Method job && job.isAnnotationPresent(Job.class)) {
+                String name = callee.type().getSimpleName() + "::" + job.getName();
+                return source(
+                        new Context(path.get(at - 1), context.condition(), context.mayCatch()),
+                        Kind.JOB,
+                        "the job " + name,
+                        "Inject Jobs, and write jobs.enqueue(" + name
+                                + (job.getParameterCount() == 0 ? "" : ", argument") + ") instead");
+            }
+        }
         return source(
                 context,
                 kind,
@@ -404,7 +430,12 @@ public final class DataFlow {
 
     Value interpret(Context context, CallChain chain, String method, List<Value> arguments) throws IOException {
         Visit visit = new Visit(chain, List.copyOf(arguments), context);
-        Value returned = visited.get(visit);
+        Map<List<Object>, Value> outlined =
+                withoutCalls == null || arguments.stream().anyMatch(each -> each.has(HeapObject.Lambda.class))
+                        ? null
+                        : withoutCalls;
+        Value returned = outlined == null ? visited.get(visit) : outlined.get(List.of(chain.type(), method));
+        int callsBefore = trace.calls.size();
         if (returned == null) {
             List<String> types =
                     Descriptor.of(method.substring(method.indexOf('('))).parameters();
@@ -421,6 +452,9 @@ public final class DataFlow {
             sites.add(chain, file, body);
             returned = new MethodInterpreter(this, body, chain, context).run(slots);
             visited.put(visit, returned);
+            if (outlined != null && trace.calls.size() == callsBefore) {
+                outlined.put(List.of(chain.type(), method), returned);
+            }
         }
         return returned;
     }

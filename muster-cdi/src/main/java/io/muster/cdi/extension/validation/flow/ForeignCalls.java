@@ -6,7 +6,6 @@ import io.muster.cdi.extension.validation.flow.CallChain.Site;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.JdkModel.Call;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
-import io.muster.cdi.extension.validation.flow.Trace.Comparison.Goal;
 import jakarta.enterprise.event.Event;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -139,29 +138,29 @@ record ForeignCalls(DataFlow flow, Heap heap, JdkModel jdk) {
                     : call.arguments().getLast();
             flow.trace().comparisons.add(new Trace.Comparison(site, other, sought, operation));
         } else if (call.isStatic(STATIC_LOOKUPS)) {
-            compare(call, heap.load(sought, Heap.ELEMENTS), 1, operation, Goal.MATCH);
+            compare(call, heap.load(sought, Heap.ELEMENTS), 1, operation, false);
         } else if (call.onContainer()) {
             boolean byKey = call.on(Map.class) && !call.name().equals("containsValue");
             Value contents = heap.load(call.receiver(), byKey ? Heap.KEYS : Heap.ELEMENTS);
             if (call.is(LOOKUPS)) {
-                compare(call, contents, 0, operation, Goal.LOOKUP);
+                compare(call, contents, 0, operation, false);
             } else if ((byKey || call.on(Set.class) || (call.on(Collection.class) && call.is(SEARCHES)))
                     && !call.on(SortedMap.class)
                     && !call.on(SortedSet.class)) {
-                compare(call, contents, 0, operation, call.is(INSERTS) ? Goal.STORE : Goal.MATCH);
+                compare(call, contents, 0, operation, call.is(INSERTS));
             } else if (call.on(AtomicReference.class)
                     && call.name().contains("ompareAnd")
                     && !sought.has(HeapObject.State.class)) {
-                compare(call, contents, 0, Trace.Comparison.SAME, Goal.STORE);
+                compare(call, contents, 0, Trace.Comparison.SAME, true);
             }
             if (byKey && call.use().method().matches("(remove|replace)\\(.*;.*;\\)Z")) {
-                compare(call, heap.load(call.receiver(), Heap.ELEMENTS), 1, operation + " of a value", Goal.MATCH);
+                compare(call, heap.load(call.receiver(), Heap.ELEMENTS), 1, operation + " of a value", false);
             }
         }
     }
 
     /** Traces the comparison of an argument, or of the elements or keys in it, with the contents of a container. */
-    private void compare(Call call, Value contents, int index, String operation, Goal goal) {
+    private void compare(Call call, Value contents, int index, String operation, boolean inserts) {
         String type = call.parameter(index);
         Value argument = call.arguments().get(index);
         if (type.equals(Descriptor.OBJECT) || type.matches("Ljava/util/(Collection|List|Map);")) {
@@ -170,7 +169,7 @@ record ForeignCalls(DataFlow flow, Heap heap, JdkModel jdk) {
                     : heap.load(argument, type.endsWith("Map;") ? Heap.KEYS : Heap.ELEMENTS);
             flow.trace()
                     .comparisons
-                    .add(new Trace.Comparison(call.context().site(), contents, sought, operation, goal));
+                    .add(new Trace.Comparison(call.context().site(), contents, sought, operation, inserts));
         }
     }
 }

@@ -48,6 +48,9 @@ public record Nondeterminism(
         IO(FILES.remedy),
         HTTP(FILES.remedy),
         SEND(Remedies.EFFECT),
+
+        /** A direct call of a job that has an effect or an input. */
+        JOB(""),
         SERVICE("A write can only enqueue a job, start a workflow and publish to a durable topic, and cannot wait."
                 + " Make other calls in the caller. " + Remedies.EFFECT),
         /** A transient message. It has no guarantees, so its receivers may tolerate repetitions. */
@@ -95,7 +98,7 @@ public record Nondeterminism(
             return this == FILES || this == IO || this == HTTP || this == SEND;
         }
 
-        /** Returns whether this kind arises inside a safe call. Its warnings belong to the second set. */
+        /** Returns whether this kind arises inside a safe call. */
         public boolean isImplicit() {
             return compareTo(HASHED) >= 0;
         }
@@ -119,7 +122,7 @@ public record Nondeterminism(
         /** Returns whether the call itself is the problem, whatever becomes of its result. */
         public boolean crossesBoundary() {
             return switch (this) {
-                case HTTP, SEND, SERVICE, HINT, EVENT, GAUGE, REQUEST, UNKNOWN -> true;
+                case HTTP, SEND, JOB, SERVICE, HINT, EVENT, GAUGE, REQUEST, UNKNOWN -> true;
                 default -> false;
             };
         }

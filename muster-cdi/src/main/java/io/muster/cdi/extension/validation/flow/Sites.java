@@ -64,20 +64,17 @@ public final class Sites {
                 && Loops.reachable(code, List.of(0), any -> false).get(site.index());
     }
 
-    /** Returns whether the method of a site can end only with an exception after that site. */
-    public boolean leadsToThrow(Site site) {
-        List<Instruction> code = around(site);
-        return Loops.reachable(code, List.of(site.index()), any -> false).stream()
-                .map(at -> code.get(at).opcode())
-                .noneMatch(opcode -> opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN);
-    }
-
     /** Returns the calls, method references and field accesses of all analyzed methods that pass a test. */
     public Stream<Site> using(Predicate<ClassFile.Use> test) {
+        return matching(instruction -> Stream.ofNullable(target(instruction)).anyMatch(test));
+    }
+
+    /** Returns the instructions of all analyzed methods that pass a test. */
+    public Stream<Site> matching(Predicate<Instruction> test) {
         return methods.entrySet().stream().flatMap(method -> {
             List<Instruction> code = method.getValue().body().instructions();
             return IntStream.range(0, code.size())
-                    .filter(at -> Stream.ofNullable(target(code.get(at))).anyMatch(test))
+                    .filter(at -> test.test(code.get(at)))
                     .mapToObj(at -> new Site(method.getKey(), at));
         });
     }

@@ -55,22 +55,13 @@ public final class Trace {
      * A comparison of two references.
      *
      * @param operation {@link #SAME}, or the method that compares them with {@code equals}
+     * @param inserts whether it only avoids a duplicate, which a caller may never pass
      */
-    public record Comparison(Site site, Value left, Value right, String operation, Goal goal) {
+    public record Comparison(Site site, Value left, Value right, String operation, boolean inserts) {
         public static final String SAME = "==";
 
-        /** What the comparison is for. */
-        public enum Goal {
-            /** It finds the first argument of a call. Its warnings belong to the first set. */
-            LOOKUP,
-            /** It finds any other value. */
-            MATCH,
-            /** It avoids a duplicate, and a caller may never pass one. */
-            STORE
-        }
-
         Comparison(Site site, Value left, Value right, String operation) {
-            this(site, left, right, operation, Goal.LOOKUP);
+            this(site, left, right, operation, false);
         }
     }
 
