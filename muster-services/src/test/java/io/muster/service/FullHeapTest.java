@@ -1,6 +1,8 @@
 package io.muster.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,8 +21,10 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -153,6 +157,62 @@ class FullHeapTest {
         IntStream.range(0, 10).forEach(i -> write(DELETE, 5000, "delete-" + i));
         sim.runFor(Duration.ofSeconds(3));
         add(2);
+    }
+
+    private List<Long> measurements() {
+        return sim.ids().stream()
+                .map(id -> sim.node(id).metrics().get("muster_heap_measurements"))
+                .toList();
+    }
+
+    @Test
+    void nobodyElseMeasuresWhileThatMemberIsSilent() {
+        start(3);
+        add(5);
+        reach(77);
+        List<Long> before = measurements();
+        sim.runFor(Duration.ofSeconds(5));
+        List<Long> paused = measurements();
+        int measuring = IntStream.range(0, 3)
+                .filter(at -> paused.get(at) > before.get(at))
+                .findFirst()
+                .orElseThrow();
+
+        sim.pause(sim.ids().get(measuring), Duration.ofSeconds(30));
+        sim.runFor(Duration.ofSeconds(6));
+        assertEquals(paused, measurements());
+        sim.runFor(Duration.ofSeconds(10));
+        assertNotEquals(paused, measurements());
+    }
+
+    @Test
+    void garbagePausesOnlyOneFollower() {
+        start(3);
+        add(5);
+        Set<String> measuring = new TreeSet<>();
+        for (int round = 0; round < 3; round++) {
+            List<Long> before = measurements();
+            // A node holds 60 %, and its garbage ends with the first measurement of any node.
+            boolean[] counting = {false};
+            sim.ids()
+                    .forEach(id -> sim.holdHeap(id, () -> {
+                        if (counting[0]) {
+                            return 30L * MIB;
+                        }
+                        counting[0] = true;
+                        boolean collected = !measurements().equals(before);
+                        counting[0] = false;
+                        return (collected ? 30L : 48L) * MIB;
+                    }));
+            sim.runUntil("a measurement", Duration.ofSeconds(60), () -> !measurements()
+                    .equals(before));
+            sim.runFor(Duration.ofSeconds(2));
+            IntStream.range(0, 3)
+                    .filter(at -> measurements().get(at) > before.get(at))
+                    .forEach(at -> measuring.add(sim.ids().get(at)));
+        }
+        assertEquals(1, measuring.size(), measuring::toString);
+        assertFalse(measuring.contains(sim.leader("default")));
     }
 
     @Test

@@ -269,7 +269,8 @@ class HeapBudgetTest {
         assertHistoryFitsTheSmallestHeap();
 
         n1().node().administration().remove(follower, LIMIT);
-        sim.runFor(Duration.ofSeconds(3));
+        // Its last report counts for ten seconds.
+        sim.runFor(Duration.ofSeconds(13));
         assertEquals(before, metric("n1", "muster_shard_max_bytes"));
     }
 

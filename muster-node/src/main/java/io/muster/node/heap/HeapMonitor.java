@@ -49,8 +49,11 @@ public final class HeapMonitor {
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PRESSED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** How long a report counts. It outlasts the pause in which its sender measures. */
-    private static final Duration REPORT_LIFE = Duration.ofSeconds(30);
+    /**
+     * How long a report counts, also if its sender seems to be down. A member that measures is silent, and a second
+     * pause at that time would cost the quorum.
+     */
+    private static final Duration REPORT_LIFE = Duration.ofSeconds(10);
 
     /** The members and groups of this node. */
     public interface Topology {
@@ -124,7 +127,6 @@ public final class HeapMonitor {
         steppedAt = now;
         long smallest = budget.meter().max();
         if (!received.isEmpty()) {
-            received.keySet().retainAll(topology.peers());
             received.values().removeIf(each -> now - each.nanos > REPORT_LIFE.toNanos());
             for (Received each : received.values()) {
                 smallest = Math.min(smallest, each.report.heap());
@@ -211,9 +213,11 @@ public final class HeapMonitor {
 
     private boolean isDue(List<HeapReport> members, HeapUsage usage, long now) {
         long lowest = members.stream().mapToLong(HeapReport::measured).min().orElseThrow();
-        // Figures differ by the writes on their way. Among the lowest, the pause of a follower delays the fewest calls.
+        // Figures differ by the writes on their way, and those below the first mark decide nothing.
+        long equal = lowest + Math.max(usage.at(TOLERANCE), usage.at(HeapUsage.EVICTION) - usage.measured());
+        // Among the lowest, the pause of a follower delays the fewest calls.
         HeapReport chosen = members.stream()
-                .filter(each -> each.measured() <= lowest + usage.at(TOLERANCE))
+                .filter(each -> each.measured() <= equal)
                 .min(Comparator.comparingInt(HeapReport::led).thenComparing(HeapReport::member))
                 .orElseThrow();
         if (!chosen.member().equals(self)) {
