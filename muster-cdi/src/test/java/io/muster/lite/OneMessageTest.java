@@ -179,7 +179,8 @@ class OneMessageTest {
 
     @ApplicationScoped
     public static class Views {
-        private final com.google.common.cache.Cache<String, Integer> recent = CacheBuilder.newBuilder().build();
+        private final com.google.common.cache.Cache<String, Integer> recent =
+                CacheBuilder.newBuilder().build();
 
         @Replicated
         public void count(String page) {

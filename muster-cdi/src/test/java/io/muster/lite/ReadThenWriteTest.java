@@ -174,7 +174,8 @@ class ReadThenWriteTest {
 
     @Test
     void aSaveTakesTheClassOrAPartOfAResultOfTheSameBean() {
-        assertEquals(1, assertNamesHold(Folders.class, Carts.class, Office.class).size());
+        assertEquals(
+                1, assertNamesHold(Folders.class, Carts.class, Office.class).size());
     }
 
     @ApplicationScoped

@@ -58,7 +58,9 @@ class OverlappingCallersTest {
                 assertEquals(1, deletions.get(round));
             }
             Set<String> mailed = new HashSet<>();
-            List.of(1, 2, 3).forEach(node -> mailed.addAll(cluster.on(node, Accepted.class).mails()));
+            List.of(1, 2, 3)
+                    .forEach(node ->
+                            mailed.addAll(cluster.on(node, Accepted.class).mails()));
             assertEquals(CALLERS * ROUNDS, mailed.size());
             assertEquals(List.of(), carts.pending());
         }
@@ -70,7 +72,8 @@ class OverlappingCallersTest {
         boolean found = true;
         for (int round = 0; round < ROUNDS; round++) {
             String item = caller + "/" + round;
-            found &= desk.savesAndFinds(item) && desk.savesOrFinds(item, false).owner().equals(item);
+            found &= desk.savesAndFinds(item)
+                    && desk.savesOrFinds(item, false).owner().equals(item);
             deletions.addAndGet(round, desk.deletes("old " + round) ? 1 : 0);
             desk.addsUnderAClusterLock("locked", item);
             cluster.on(node, Checkout.class).add("written", item);

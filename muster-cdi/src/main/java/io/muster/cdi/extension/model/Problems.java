@@ -237,7 +237,8 @@ public final class Problems {
             }
             worst = worst.with(worst.severity(), worst.what() + reviews.advice(worst, same));
             if (lead != null && led.add(lead)) {
-                String what = lead + (OF_TYPES.contains(worst.code()) ? ". The cause: " : ". This method ") + worst.what();
+                String what =
+                        lead + (OF_TYPES.contains(worst.code()) ? ". The cause: " : ". This method ") + worst.what();
                 entries.add(led.size() - 1, worst.with(worst.severity(), what) + others(same, worst));
             } else {
                 entries.add(worst + others(same, worst));

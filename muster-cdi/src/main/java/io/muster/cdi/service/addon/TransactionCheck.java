@@ -64,9 +64,8 @@ final class TransactionCheck {
         InjectedBeans injected = new InjectedBeans(container, beans);
         if (beans.stream()
                 .anyMatch(bean -> bean.isAnnotationPresent(Workflow.class) || Overrides.mentions(bean, Job.class))) {
-            all.stream()
-                    .filter(TransactionCheck::mayCallServices)
-                    .forEach(bean -> new TransactionCheck(bean, problems).check(injected));
+            all.stream().filter(TransactionCheck::mayCallServices).forEach(bean -> new TransactionCheck(bean, problems)
+                    .check(injected));
         }
     }
 

@@ -154,8 +154,7 @@ final class CallerCheck {
         }
         for (Trace.Call call : flow.trace().calls) {
             called.add(call.effect());
-            new LocalTimeCheck(effects, problems)
-                    .check(call.effect().bean(), flow, where);
+            new LocalTimeCheck(effects, problems).check(call.effect().bean(), flow, where);
             new CallerRoleCheck(type, method, where, problems).inCaller(flow, call);
         }
     }

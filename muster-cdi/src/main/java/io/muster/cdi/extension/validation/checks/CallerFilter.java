@@ -197,7 +197,8 @@ final class CallerFilter {
             Sharing sharing = new Sharing(flow, target.method(), skipped);
             calls.addAll(flow.trace().calls);
             calls.removeIf(call -> call.site().chain().reviewed());
-            boolean reachesMore = reached.addAll(calls.stream().map(Trace.Call::effect).toList());
+            boolean reachesMore =
+                    reached.addAll(calls.stream().map(Trace.Call::effect).toList());
             if (facts.addAll(sharing.exposed()) || reachesMore) {
                 // Only recursive and very deep calls have used the summary before its analysis.
                 pending.addAll(callers);

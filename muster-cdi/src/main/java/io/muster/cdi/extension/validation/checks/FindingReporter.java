@@ -143,7 +143,8 @@ record FindingReporter(
     private boolean callsUnstorableField(Nondeterminism source) {
         return source.kind() == Kind.UNKNOWN
                 && LocalFields.fields(flow.application().bean()).stream()
-                        .anyMatch(field -> source.what().startsWith(field.getType().getSimpleName() + ".")
+                        .anyMatch(field -> source.what()
+                                        .startsWith(field.getType().getSimpleName() + ".")
                                 && !problems.causesAt(FieldModel.name(field)).isEmpty());
     }
 
@@ -171,7 +172,8 @@ record FindingReporter(
                         DeploymentErrors.REQUEST_IN_WRITE,
                         source,
                         ", but a write runs on every node, without the request or the thread of its caller");
-            case HTTP, SEND, JOB, SERVICE -> report(certain, DeploymentErrors.EFFECT_IN_WRITE, source, ". " + EVERY_NODE);
+            case HTTP, SEND, JOB, SERVICE ->
+                report(certain, DeploymentErrors.EFFECT_IN_WRITE, source, ". " + EVERY_NODE);
             case HINT -> report(Severity.WARNING, DeploymentErrors.EFFECT_IN_WRITE, source, ". " + EVERY_NODE);
             case GAUGE ->
                 report(

@@ -329,7 +329,8 @@ public final class LocalValueCheck {
                             .forEach(causes::add));
             Value result = analysis.flow().returned();
             if (result.has(HeapObject.Shared.class) || result.has(HeapObject.Held.class)) {
-                causes.addAll(problems.causesAt(bean.javaClass().getSimpleName() + "." + method.getName() + ": result"));
+                causes.addAll(
+                        problems.causesAt(bean.javaClass().getSimpleName() + "." + method.getName() + ": result"));
             }
         });
 

@@ -44,8 +44,7 @@ final class SavedTypes {
         // The usual save returns its argument, and two of them may store unrelated objects.
         boolean echoes = overlap(found.returned(), found.stored());
         return maySave(find.effect(), save.effect())
-                && ((!echoes && overlap(found.returned(), types(save.effect()).stored()))
-                        || getsResult(find, save));
+                && ((!echoes && overlap(found.returned(), types(save.effect()).stored())) || getsResult(find, save));
     }
 
     private boolean getsResult(Call find, Call save) {
@@ -69,8 +68,9 @@ final class SavedTypes {
 
     private Types types(Effect effect) {
         return known.computeIfAbsent(effect, any -> {
-            Set<Object> returned =
-                    effect.takesResult() ? new HashSet<>() : data(effect, effect.method().getGenericReturnType());
+            Set<Object> returned = effect.takesResult()
+                    ? new HashSet<>()
+                    : data(effect, effect.method().getGenericReturnType());
             Set<Object> parts = new HashSet<>();
             returned.forEach(type -> addParts(effect, type, parts));
             parts.stream().filter(Container.class::isInstance).forEach(returned::add);

@@ -51,7 +51,8 @@ public final class ScheduleMemoryCheck {
     }
 
     /** Checks the schedules of some beans. {@code all} has every class that the container manages. */
-    public static void check(Collection<Class<?>> beans, List<Class<?>> all, BeanContainer container, Problems problems) {
+    public static void check(
+            Collection<Class<?>> beans, List<Class<?>> all, BeanContainer container, Problems problems) {
         ScheduleMemoryCheck check = new ScheduleMemoryCheck(all, container);
         for (Class<?> bean : beans) {
             ClassMembers.methods(bean).stream()
@@ -63,7 +64,8 @@ public final class ScheduleMemoryCheck {
 
     private void check(Class<?> bean, Method schedule, Problems problems) {
         DataFlow flow = analyze(bean, schedule);
-        for (CallChain.Site site : flow.sites().using(use -> !use.descriptor().startsWith("(")).toList()) {
+        for (CallChain.Site site :
+                flow.sites().using(use -> !use.descriptor().startsWith("(")).toList()) {
             Optional<Field> read = Optional.ofNullable(flow.sites().use(site))
                     .flatMap(use -> Classes.load(use.owner(), bean).flatMap(at -> ClassMembers.field(at, use.name())))
                     .filter(field -> isMemory(field) && !fills(flow, field) && !code.isReviewed(field));
@@ -109,7 +111,8 @@ public final class ScheduleMemoryCheck {
         for (Class<?> user : users) {
             Stream.concat(
                             LocalFields.initializers(user).stream(),
-                            LocalFields.methods(user).stream().filter(each -> CallerRoleCheck.observesStart(user, each)))
+                            LocalFields.methods(user).stream()
+                                    .filter(each -> CallerRoleCheck.observesStart(user, each)))
                     .flatMap(start -> analyze(user, start).sites().chains().stream())
                     .forEach(chain -> Optional.ofNullable(chain.executable()).ifPresent(initialization::add));
         }
@@ -122,7 +125,9 @@ public final class ScheduleMemoryCheck {
     }
 
     private static boolean fills(DataFlow flow, Field field) {
-        return flow.trace().serviceChanges().noneMatch(change -> change.target().objects().contains(new HeapObject.Held(field)))
+        return flow.trace()
+                        .serviceChanges()
+                        .noneMatch(change -> change.target().objects().contains(new HeapObject.Held(field)))
                 && !Collections.disjoint(
                         flow.fields().edits().getOrDefault(field, Set.of()),
                         Set.of(FieldModel.Edit.ADD, FieldModel.Edit.FILL));

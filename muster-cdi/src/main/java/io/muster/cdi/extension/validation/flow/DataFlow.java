@@ -334,7 +334,9 @@ public final class DataFlow {
     /** Records a non-deterministic input and returns its value. */
     Value source(Context context, Kind kind, String what, String remedy) {
         List<CallChain.Site> path = context.site().path();
-        for (int at = 1; role == Role.WRITE && (kind.alwaysReported() || kind.crossesBoundary()) && at < path.size(); at++) {
+        for (int at = 1;
+                role == Role.WRITE && (kind.alwaysReported() || kind.crossesBoundary()) && at < path.size();
+                at++) {
             CallChain callee = path.get(at).chain();
             if (callee.executable() instanceof Method job && job.isAnnotationPresent(Job.class)) {
                 String name = callee.type().getSimpleName() + "::" + job.getName();
