@@ -64,8 +64,8 @@ class RemediesTest {
                     : answers("mistaken", source, config, 1) + " " + warnings.with("MUSTER-1");
         }
         assertEquals(List.of(), remedy.missingIn(said), said);
-        List<String> plain = answers(
-                "plain", source.replaceAll("@(Replicated|Write|Read|ClusterScheduled)\\b(\\(.*?\\))?", ""), config, 1);
+        List<String> plain =
+                answers("plain", source.replaceAll("@(Replicated|Write|Read)\\b(\\(.*?\\))?", ""), config, 1);
         try (Warnings warnings = new Warnings()) {
             assertEquals(plain, answers("edited", remedy.source(true), remedy.config(true), 3));
             assertEquals(

@@ -5,6 +5,7 @@ import static io.muster.lite.DeploymentMessages.deployBoth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.cdi.ClusterScheduled;
+import io.muster.cdi.Container;
 import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.EventsMissed;
 import io.muster.service.collection.ReplicatedMap;
@@ -54,7 +55,7 @@ class ScheduleMemoryTest {
 
     @Test
     void aCollectionOfAnotherBeanIsRefused() throws IOException {
-        List<String> found = deployBoth(Guests.class, Waiter.class);
+        List<String> found = deployBoth(Guests.class, Waiter.class, SavingCallers.Carts.class);
         assertEquals(1, found.size(), found::toString);
         assertEntry(found, "error MUSTER-1620 Waiter.sweep", "Guests.seated, which Guests.connect fills", "anyAt");
     }
@@ -80,8 +81,11 @@ class ScheduleMemoryTest {
     }
 
     @Test
-    void aBufferThatAnotherBeanFillsIsRefused() throws IOException {
-        assertEntry(deployBoth(Outbox.class, Sender.class), "error MUSTER-1620 Outbox.flush", "Sender.send", "poll");
+    void withoutReplicatedBeansOnlyAClusterRefusesIt() throws IOException {
+        assertEntry(deployBoth(Outbox.class, Sender.class), "warning MUSTER-1620 Outbox.flush", "Sender.send", "poll");
+        Map<String, String> peers = Map.of("muster.peers", "n1=127.0.0.1:1,n2=127.0.0.1:2,n3=127.0.0.1:3");
+        List<String> found = DeploymentMessages.deploy(() -> Container.with(peers, Outbox.class, Sender.class));
+        assertEntry(found, "error MUSTER-1620 Outbox.flush", "Sender.send", "poll");
     }
 
     @ApplicationScoped

@@ -57,6 +57,12 @@ public final class ServiceAddon implements Addon {
         return ConfigProvider.getConfig().getOptionalValue(key, String.class);
     }
 
+    private static boolean hasPeers() {
+        return property("muster.peers").orElse("").contains(",")
+                || Stream.of("custom", "dns", "file", "multicast", "srv")
+                        .anyMatch(kind -> property("muster.discovery." + kind).isPresent());
+    }
+
     @Override
     public Optional<Class<?>> namedType(String className) {
         boolean topic = List.of(DurableTopic.class.getName(), TransientTopic.class.getName())
@@ -83,7 +89,7 @@ public final class ServiceAddon implements Addon {
                 .sorted(Comparator.comparing(Class::getName))
                 .toList();
         ScheduleCallCheck.check(beans, all, problems);
-        ScheduleMemoryCheck.check(beans, all, container, problems);
+        ScheduleMemoryCheck.check(beans, all, hasPeers(), container, problems);
         TransactionCheck.check(beans, all, container, problems);
         if (!Boolean.parseBoolean(
                 property("quarkus.quartz.clustered").orElse("").strip())) {

@@ -50,19 +50,29 @@ public final class ScheduleMemoryCheck {
         this.values = new InjectedValues(container, true);
     }
 
-    /** Checks the schedules of some beans. {@code all} has every class that the container manages. */
+    /**
+     * Checks the schedules of some beans. A single node without replicated beans only logs its findings.
+     *
+     * @param all every class that the container manages
+     */
     public static void check(
-            Collection<Class<?>> beans, List<Class<?>> all, BeanContainer container, Problems problems) {
+            Collection<Class<?>> beans,
+            List<Class<?>> all,
+            boolean hasPeers,
+            BeanContainer container,
+            Problems problems) {
+        Severity severity =
+                hasPeers || beans.stream().anyMatch(Stereotypes::isReplicated) ? Severity.HAZARD : Severity.ADVICE;
         ScheduleMemoryCheck check = new ScheduleMemoryCheck(all, container);
         for (Class<?> bean : beans) {
             ClassMembers.methods(bean).stream()
                     // Problem 1128 covers a write.
                     .filter(each -> each.isAnnotationPresent(ClusterScheduled.class) && !WriteAnnotations.isWrite(each))
-                    .forEach(schedule -> check.check(bean, schedule, problems));
+                    .forEach(schedule -> check.check(bean, schedule, severity, problems));
         }
     }
 
-    private void check(Class<?> bean, Method schedule, Problems problems) {
+    private void check(Class<?> bean, Method schedule, Severity severity, Problems problems) {
         DataFlow flow = analyze(bean, schedule);
         for (CallChain.Site site :
                 flow.sites().using(use -> !use.descriptor().startsWith("(")).toList()) {
@@ -73,7 +83,7 @@ public final class ScheduleMemoryCheck {
                 String name = FieldModel.name(read.orElseThrow());
                 problems.places().add(bean);
                 problems.report(
-                        Severity.HAZARD,
+                        severity,
                         DeploymentErrors.SCHEDULE_READS_NODE,
                         bean.getSimpleName() + "." + schedule.getName(),
                         "runs on one node and reads " + name + ", which " + filler + " fills on each node, so it"
