@@ -16,6 +16,7 @@ import io.muster.lite.SavingCallers.Refused;
 import io.muster.lite.SavingCallers.Repository;
 import io.muster.service.lock.Held;
 import io.muster.service.lock.Locks;
+import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -27,8 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -346,6 +349,67 @@ class ReadThenWriteTest {
     @Test
     void aClassThatAProducerCreatesIsACaller() throws IOException {
         assertEntry(deployBoth(Carts.class, Wiring.class), "MUSTER-1162 PlainService.errorAdds", "Carts", "save");
+    }
+
+    public static class Ticket {
+        private static final AtomicInteger LAST = new AtomicInteger();
+
+        final String number = "T" + LAST.incrementAndGet();
+    }
+
+    @ApplicationScoped
+    public static class Numbering {
+        private final AtomicInteger calls = new AtomicInteger();
+        private int last;
+
+        @Inject
+        Carts carts;
+
+        public void warningOfAField() {
+            carts.save(Cart.of("cart " + ++last));
+        }
+
+        public void warningOfAStaticField() {
+            carts.save(Cart.of(new Ticket().number));
+        }
+
+        public void onlyCounts(String owner) {
+            calls.incrementAndGet();
+            carts.save(Cart.of(owner));
+        }
+    }
+
+    @Test
+    void aNumberFromACounterOfOneNodeIsNoKey() {
+        assertEquals(2, assertNamesHold(Carts.class, Numbering.class).size());
+    }
+
+    @ApplicationScoped
+    public static class Flags {
+        private final List<Consumer<String>> listeners = new ArrayList<>();
+
+        @Replicated
+        public void listen(Consumer<String> listener) {
+            listeners.add(listener);
+        }
+    }
+
+    @ApplicationScoped
+    public static class Pricing {
+        @Inject
+        Flags flags;
+
+        @PostConstruct
+        void start() {
+            flags.listen(name -> {});
+        }
+    }
+
+    @Test
+    void aListOfListenersGetsOneMessage() {
+        List<String> found = deployBoth(Flags.class, Pricing.class);
+        assertEquals(1, found.size(), found::toString);
+        assertTrue(found.getFirst().contains("ApplyContext.publish"), found::toString);
     }
 
     @ApplicationScoped

@@ -61,6 +61,10 @@ public final class UnsupportedTypes {
                     type.getSimpleName() + " is open: any class may implement it",
                     type == Iterable.class
                             ? "Declare a Collection or a List"
+                            : type == Runnable.class || type.getPackageName().equals("java.util.function")
+                            ? "Code cannot be stored. Keep listeners in a bean that is not replicated. To notify them on"
+                                    + " every node, call ApplyContext.publish(event) in the write, and observe the event"
+                                    + " in that bean. In place of other code, pass values"
                             : "Declare a concrete type or a sealed one");
         }
         return closed(type, "Use another type, or " + ALTERNATIVES);

@@ -126,7 +126,8 @@ public final class Problems {
         if (entity.find()) {
             return entity.group();
         }
-        int last = where.lastIndexOf(": ");
+        // Such a reason names its type, whichever container holds it.
+        int last = what.contains(" is open: ") ? where.length() : where.lastIndexOf(": ");
         return OF_TYPES.contains(code) && last >= 0
                 ? where.substring(last) + what.split("\\. ", 2)[0]
                 : code + where + what;

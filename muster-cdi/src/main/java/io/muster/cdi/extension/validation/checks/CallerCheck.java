@@ -44,6 +44,7 @@ final class CallerCheck {
     private final Set<BeanEffects.Effect> called = new HashSet<>();
     private final SavedTypes savedTypes = new SavedTypes();
     private final ReadThenWriteCheck saves;
+    private final SharedLockCheck sharedLocks;
 
     /** The fields as the callers of one package see them, and the filter that all packages of an archive share. */
     private record Scope(LocalFields local, CallerFilter filter) {}
@@ -59,6 +60,7 @@ final class CallerCheck {
         this.certain = certain;
         this.problems = problems;
         this.saves = new ReadThenWriteCheck(effects, savedTypes);
+        this.sharedLocks = new SharedLockCheck(effects);
     }
 
     void run(Deployment deployment, BeanContainer container, CodeWalk code) {
@@ -99,6 +101,7 @@ final class CallerCheck {
                     .filter(method -> new CallerRoleCheck(type, method, "", problems).hasRole()
                             || LocatorCheck.isLocator(method)
                             || interceptors.cover(type, method)
+                            || sharedLocks.concerns(method)
                             || scope.filter().isRelevant(type, method))
                     .forEach(method -> check(type, method, scope.local(), interceptors.cover(type, method)));
             InjectedConstructor.of(type)
@@ -140,6 +143,8 @@ final class CallerCheck {
                     where, flow.analyzeCaller(method, type, effects), data.staticRecords(), certain, problems);
             saves.check(type, method, flow);
             checkCopies(flow, where, !type.isAnnotationPresent(RequestScoped.class), problems);
+            sharedLocks.check(method, flow, where, problems);
+            new CounterCheck(effects, where, problems).run(type, method, flow);
             new LocatorCheck(flow, method, where, certain, problems).run();
             new KeyedBlockCheck(flow, where, keyed, false, certain, problems).run();
         } catch (IOException | RuntimeException | LinkageError e) {

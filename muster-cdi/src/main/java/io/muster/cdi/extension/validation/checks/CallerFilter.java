@@ -205,6 +205,8 @@ final class CallerFilter {
             }
             return sharing.sendsForeign()
                     || saves.suspects(flow.sites(), calls)
+                    || (!CounterCheck.counters(flow).isEmpty()
+                            && (target.method().getReturnType() != void.class || !reached.isEmpty()))
                     || (sharing.isSuspect() && check.misusesCopy(target.bean(), target.method(), local));
         }
 

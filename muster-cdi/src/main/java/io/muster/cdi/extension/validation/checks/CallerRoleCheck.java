@@ -94,7 +94,9 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
 
     /** Checks a call of a replicated bean from another class. */
     void inCaller(DataFlow flow, Trace.Call call) {
-        if (call.site().chain().reviewed()) {
+        // A write whose parameter cannot be stored, such as a listener, has a message that tells more.
+        if (call.site().chain().reviewed()
+                || !problems.causesAt(call.effect().where().split("\\(", 2)[0]).isEmpty()) {
             return;
         }
         String callee = call.effect().where();

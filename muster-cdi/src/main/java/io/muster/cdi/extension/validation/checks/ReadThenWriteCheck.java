@@ -1,7 +1,5 @@
 package io.muster.cdi.extension.validation.checks;
 
-import static io.muster.cdi.extension.validation.flow.ApplicationClasses.hasAnnotation;
-
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody.Instruction;
 import io.muster.bytecode.Opcodes;
@@ -19,6 +17,7 @@ import io.muster.codes.DeploymentWarnings;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -29,6 +28,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a caller that reads a replicated bean and then saves to it (problem 1162), because a write of another request
@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  */
 final class ReadThenWriteCheck {
     private static final String LOCKS = "io/muster/service/lock/";
+    private static final Set<String> SERIAL = Set.of("jakarta.ejb.Singleton", "io.quarkus.arc.Lock");
     private static final Predicate<Instruction> ACQUIRES = calls(LOCKS + "ClusterLock\\.(acquire|tryAcquire)");
     private static final Predicate<Instruction> CLOSES = calls(LOCKS + "Held\\.close");
     private static final Predicate<Instruction> ENTERS = calls("java/util/concurrent/locks/.*\\.(lock\\w*|tryLock)")
@@ -61,10 +62,14 @@ final class ReadThenWriteCheck {
 
     /** Returns whether a method may have a finding. The calls of a skipped callee all have the site of that callee. */
     boolean suspects(Sites sites, Collection<Call> calls) {
-        return calls.stream().filter(write -> write.effect().write()).anyMatch(write -> calls.stream()
-                .anyMatch(read -> (sites.precedes(read.site(), write.site())
-                                ? types.maySave(read.effect(), write.effect()) || isLockedHere(sites, read, write)
-                                : read.site().equals(write.site()) && isLockedHere(sites, read, write))
+        List<Call> writes = calls.stream().filter(call -> call.effect().write()).toList();
+        boolean locks = !writes.isEmpty()
+                && (sites.chains().stream().map(CallChain::executable).anyMatch(ReadThenWriteCheck::isSerial)
+                        || sites.matching(ENTERS).findAny().isPresent());
+        return writes.stream().anyMatch(write -> calls.stream()
+                .anyMatch(read -> ((locks && isLockedHere(sites, read, write))
+                                || (types.maySave(read.effect(), write.effect())
+                                        && sites.precedes(read.site(), write.site())))
                         && !isHeld(sites, ACQUIRES, CLOSES, read, write)));
     }
 
@@ -123,16 +128,21 @@ final class ReadThenWriteCheck {
         return "reads " + found.read.effect().where() + " and then calls the write "
                 + found.write.effect().where()
                 + (found.saves
-                        ? ", which overwrites what another request has changed in between"
+                        ? ", which can overwrite what another request has changed in between"
                         : " under a lock of one node, so a request on another node can come in between")
                 + ". Move these lines into one write of " + store + ", such as @Replicated public "
-                + caller.getReturnType().getSimpleName() + " " + caller.getName()
+                + name(caller.getGenericReturnType()) + " " + caller.getName()
                 + Stream.of(caller.getParameters())
-                        .map(each -> each.getType().getSimpleName() + " " + each.getName())
+                        .map(each -> name(each.getParameterizedType()) + " " + each.getName())
                         .collect(Collectors.joining(", ", "(", ")"))
-                + ", and call that. If they do I/O, inject Locks, and put try (Held held = locks.lock(\"" + store
-                + "\").acquire(Duration.ofSeconds(10))) { ... } around them, and around all other code that changes"
-                + " this data";
+                + ", and call that. Take ids and times there from Replayable. If the lines do I/O, inject Locks, and put"
+                + " try (Held held = locks.lock(\"" + store + "\").acquire(Duration.ofSeconds(10))) { ... } around them,"
+                + " and around all other code that changes this data. That call throws InterruptedException and"
+                + " TimeoutException";
+    }
+
+    private static String name(Type type) {
+        return type.getTypeName().replaceAll("\\w+[.$]", "");
     }
 
     /** Returns the innermost method that leads to a site, or in which the lambda that does so is written. */
@@ -154,12 +164,16 @@ final class ReadThenWriteCheck {
     /** Returns whether a read and a write run under one lock that excludes only the callers on the same node. */
     private static boolean isLockedHere(Sites sites, Call read, Call write) {
         return !read.effect().write()
-                && (frames(Sites.beside(write.site(), read.site()))
-                                .anyMatch(frame -> Modifier.isSynchronized(frame.getModifiers())
-                                        || Stream.of(frame, frame.getDeclaringClass())
-                                                .anyMatch(each -> hasAnnotation(
-                                                        each, "jakarta.ejb.Singleton|io.quarkus.arc.Lock")))
+                && (frames(Sites.beside(write.site(), read.site())).anyMatch(ReadThenWriteCheck::isSerial)
                         || isHeld(sites, ENTERS, EXITS, read, write));
+    }
+
+    static boolean isSerial(@Nullable Executable method) {
+        return method != null
+                && (Modifier.isSynchronized(method.getModifiers())
+                        || Stream.of(method.getAnnotations(), method.getDeclaringClass().getAnnotations())
+                                .flatMap(Stream::of)
+                                .anyMatch(each -> SERIAL.contains(each.annotationType().getName())));
     }
 
     /** Returns whether a lock is taken before the read, and not released before the write. */

@@ -199,7 +199,7 @@ public final class Heap {
     }
 
     /** Returns the sources of the values and of all local objects that they contain. */
-    Value deepSources(Iterable<Value> values) {
+    public Value deepSources(Iterable<Value> values) {
         Value all = deepSources(values, Set.of());
         return reordered.isEmpty() ? all : all.without(Kind.PERMUTED).dependingOn(deepSources(values, reordered));
     }

@@ -14,7 +14,7 @@ public final class Remedies {
             "For an effect that must happen once, move it to a @Job method of another bean, inject Jobs, and call"
                     + " jobs.enqueue(Bean::method, argument) in the write";
 
-    static final String EVERY_NODE =
+    public static final String EVERY_NODE =
             "For an effect on every node, such as a push to browsers or the update of a local cache, call"
                     + " ApplyContext.publish(event) and observe the event in a bean that is not replicated. A cache"
                     + " must also reload at the event EventsMissed";
