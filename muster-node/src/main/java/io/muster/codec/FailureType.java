@@ -75,6 +75,7 @@ final class FailureType {
         List<Class<?>> types = new ArrayList<>();
         Set<String> names = new HashSet<>();
         List<Rebuilder> rebuilders = new ArrayList<>();
+        int reported = 0;
         try {
             ShapeBuilder search = codecs.shapes().builder();
             for (OwnedField owned :
@@ -91,6 +92,8 @@ final class FailureType {
                             MemberAccess.setter(owned.field()),
                             shape));
                     types.add(owned.field().getType());
+                } else if (!isOfResponse(owned.field())) {
+                    reported++;
                 }
             }
             rebuilders = rebuilders(type, members, types);
@@ -101,12 +104,15 @@ final class FailureType {
         if (allocates && whole && rebuilders.isEmpty() && !Modifier.isAbstract(type.getModifiers())) {
             rebuilders.add(new Rebuilder(arguments -> allocate(type, arguments), new int[] {MESSAGE}, members.size()));
         }
-        if (rebuilders.isEmpty() && !Modifier.isAbstract(type.getModifiers())) {
+        // Once the reported fields are supported, the class needs no constructor.
+        boolean onlyFields = allocates && members.size() + reported >= fieldCount(type);
+        if (rebuilders.isEmpty() && !onlyFields && !Modifier.isAbstract(type.getModifiers())) {
             problems.add(new CodecProblem(
                     CodecProblem.Kind.NO_CONSTRUCTOR,
                     place.path(),
                     "no constructor can rebuild it, so it may arrive as ApplicationFailedException",
-                    "Add (String), or one whose parameters are named like the fields, compiled with -parameters"));
+                    "Add one that takes only the message, or one whose parameters are named like the fields, compiled"
+                            + " with -parameters. Transient fields are not sent"));
         }
         return new FailureType(type, new Members(type.getSimpleName(), members, null), rebuilders, whole);
     }

@@ -148,7 +148,8 @@ final class ClassShapes {
                         place,
                         raw.getSimpleName()
                                 + " has no constructor without parameters, and none that takes exactly its fields",
-                        "Add one (it may be private), make it a record, or " + UnsupportedTypes.ALTERNATIVES);
+                        "Add one without parameters (it may be private) that initializes the transient fields and the"
+                                + " collections, make it a record, or " + UnsupportedTypes.ALTERNATIVES);
             }
             checkDistinct(raw, members, place);
             checkNames(raw, members, place);
@@ -228,7 +229,7 @@ final class ClassShapes {
                         CodecProblem.Kind.DUPLICATE_SIMPLE_NAME,
                         place,
                         "two fields " + members.get(i).name() + " in " + raw.getSimpleName() + " and its superclasses",
-                        "Rename one");
+                        "Rename the newer one");
             }
         }
     }
@@ -257,7 +258,7 @@ final class ClassShapes {
                         CodecProblem.Kind.DUPLICATE_SIMPLE_NAME,
                         place,
                         variant.getName() + " and " + other.getName() + " have the same simple name",
-                        "Rename one: the encoding identifies them by name");
+                        "Rename the newer one: the encoding identifies them by name");
             }
         }
         StoredNames.check(variants.keySet().stream().map(StoredNames::of).toList(), Set.of(), builder, place);

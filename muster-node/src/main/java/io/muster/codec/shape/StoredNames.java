@@ -67,7 +67,9 @@ public record StoredNames(String current, List<String> accepted) {
                             CodecProblem.Kind.DUPLICATE_SIMPLE_NAME,
                             place,
                             other + " and " + names.current() + " both read the stored name " + name,
-                            "Rename one: a name in @Formerly cannot be used again");
+                            name.equals(other) || name.equals(names.current())
+                                    ? "Rename " + name + ", and do not list its present name in @Formerly"
+                                    : "Remove the name from the newer @Formerly");
                 } else if (dropped.contains(name)) {
                     builder.problem(
                             CodecProblem.Kind.DUPLICATE_SIMPLE_NAME,

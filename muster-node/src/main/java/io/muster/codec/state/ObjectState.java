@@ -92,7 +92,7 @@ public final class ObjectState {
                 String twice =
                         "two classes " + owned.owner().raw().getSimpleName() + " have a field " + field.getName();
                 problems.add(new CodecProblem(
-                        CodecProblem.Kind.DUPLICATE_SIMPLE_NAME, path, twice, "Rename one of the fields"));
+                        CodecProblem.Kind.DUPLICATE_SIMPLE_NAME, path, twice, "Rename the newer field"));
                 continue;
             }
             try {
