@@ -89,7 +89,8 @@ final class InterceptorCheck {
                     DeploymentErrors.DECORATED,
                     bean.javaClass().getSimpleName(),
                     "is decorated by " + decorator.getBeanClass().getSimpleName()
-                            + ", but decorators do not apply to replicated beans. Use an interceptor");
+                            + ", but decorators do not apply to replicated beans. Replace it with an @Interceptor"
+                            + " with @Priority(2000), and put its binding on the decorated methods");
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 
 /** Finds {@link Replicated} on a class: directly, through any number of stereotypes, or implied by a method. */
 public final class Stereotypes {
@@ -42,6 +43,21 @@ public final class Stereotypes {
     /** Returns whether all attributes of an annotation have their default values. */
     public static boolean hasDefaults(Replicated annotation) {
         return IMPLIED.equals(annotation);
+    }
+
+    /** Returns the source text of an annotation, with {@code name} as its value. */
+    public static String text(Replicated annotation, String name) {
+        StringJoiner text = new StringJoiner(", ", "@Replicated(", ")").setEmptyValue("@Replicated");
+        if (!name.isEmpty()) {
+            text.add("value = \"" + name + "\"");
+        }
+        if (!annotation.group().equals(IMPLIED.group())) {
+            text.add("group = \"" + annotation.group() + "\"");
+        }
+        if (annotation.read().length > 0) {
+            text.add("read = Consistency." + annotation.read()[0]);
+        }
+        return text.toString();
     }
 
     private static Set<Replicated> find(Collection<Annotation> annotations, Set<Class<?>> seen) {

@@ -65,7 +65,8 @@ final class InjectionCheck {
                     bean.javaClass().getSimpleName() + "." + point,
                     "injects " + type.getSimpleName() + " of group " + other.group() + " into a bean of group "
                             + bean.group()
-                            + ": such calls are neither atomic nor deterministic. Call it from outside");
+                            + ": such calls are neither atomic nor deterministic. Remove the injection,"
+                            + " and call both beans from one that is not replicated");
         }
     }
 

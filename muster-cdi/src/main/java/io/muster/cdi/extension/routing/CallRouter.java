@@ -143,8 +143,8 @@ public final class CallRouter {
             throw new IllegalStateException(
                     DeploymentErrors.OTHER_GROUP + " " + method.where() + " of group " + bean.group()
                             + " was called inside group " + scope.group()
-                            + ": such a call is neither atomic nor deterministic. Call it from outside, or put both"
-                            + " beans in one group");
+                            + ": such a call is neither atomic nor deterministic. Move it to the caller of that"
+                            + " write or read, or put both beans in one group");
         }
         if (!scope.applies() && method instanceof WriteMethod) {
             throw new IllegalStateException(DeploymentErrors.READ_WRITES + " " + method.where()

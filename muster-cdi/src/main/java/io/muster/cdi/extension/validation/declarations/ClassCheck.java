@@ -61,6 +61,8 @@ final class ClassCheck {
             + " another bean, which calls this one under CallOptions.key(messageId)";
     private static final String OF_TIMERS = ", which fires on every node. Replace it with @ClusterScheduled(every ="
             + " \"10s\") or @ClusterScheduled(cron = ..), which fires once in the cluster";
+    static final String SPECIALIZES = "is @Specializes, which does not apply to replicated beans. Move its members and"
+            + " other annotations into its superclass, and delete it";
     private static final String SHARED = ". All users then share the bean, so keep their data in a map by user";
     private static final String TRANSACTIONAL = "jakarta.transaction.Transactional";
 
@@ -109,7 +111,11 @@ final class ClassCheck {
             problems.error(
                     DeploymentErrors.STEREOTYPES_DIFFER,
                     where,
-                    "has stereotypes with different @Replicated attributes. Put @Replicated on the class");
+                    declared.stream()
+                                    .map(each -> Stereotypes.text(each, each.value()))
+                                    .sorted()
+                                    .collect(Collectors.joining(" and ", "has stereotypes with ", ". "))
+                            + "Put one @Replicated on the class, and repeat there each attribute that applies");
             return false;
         }
         String group = declared.getFirst().group();
@@ -161,8 +167,10 @@ final class ClassCheck {
         problems.error(
                 DeploymentErrors.NO_BEAN_CONSTRUCTOR,
                 where,
-                "has no non-private constructor without parameters. Add one that creates an empty"
-                        + " bean, or annotate the constructor with @Inject");
+                Stream.of(javaClass.getDeclaredConstructors()).anyMatch(each -> each.getParameterCount() == 0)
+                        ? "has a private constructor without parameters. Remove private"
+                        : "has no constructor without parameters. If its constructor takes beans, annotate that with"
+                                + " @Inject. Otherwise add one that calls this(..) with the initial values");
     }
 
     private void scope() {
@@ -192,7 +200,8 @@ final class ClassCheck {
                             at(method),
                             "is @" + around.getSimpleName()
                                     + " in the bean itself, so it would run on every replica for each write."
-                                    + " Move it to an interceptor class with a binding");
+                                    + " Move it to an @Interceptor with @Priority(2000), and put its binding on the"
+                                    + " bean");
                 }
             }
         }
@@ -244,10 +253,7 @@ final class ClassCheck {
             foreign(annotation, where, true);
         }
         if (type.isAnnotationPresent(Specializes.class)) {
-            problems.error(
-                    DeploymentErrors.DECORATED,
-                    where,
-                    "is @Specializes, which does not apply to replicated beans. Remove it");
+            problems.error(DeploymentErrors.DECORATED, where, SPECIALIZES);
         }
     }
 

@@ -106,7 +106,8 @@ public record CodeCheck(
                     DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT,
                     table.where(write),
                     "publishes events, which only the observers on members get. On a client, observe EventsMissed"
-                            + " and read the bean again");
+                            + " and read the bean again. If the observer keeps the result, annotate it with"
+                            + " @DeterminismReviewed(\"" + DeploymentErrors.COPY_CHANGED + ": why\")");
         }
     }
 

@@ -8,6 +8,7 @@ import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanKeys;
 import io.muster.cdi.extension.model.BeanMethod;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.DirectMethod;
 import io.muster.cdi.extension.model.LaunchDefaults;
@@ -28,6 +29,7 @@ import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
 import io.muster.config.FinalFields;
 import io.muster.release.ReleaseKey;
+import jakarta.enterprise.inject.Specializes;
 import jakarta.enterprise.inject.spi.AnnotatedField;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanManager;
@@ -231,6 +233,10 @@ public final class DeploymentReader {
         return name.isEmpty() ? type.getJavaClass().getSimpleName() : name;
     }
 
+    private static String annotation(AnnotatedType<?> type, String name) {
+        return Stereotypes.text(Stereotypes.replicated(type).getFirst(), name);
+    }
+
     private <T> ReplicatedBean<T> bean(
             AnnotatedType<T> type,
             StateReader fields,
@@ -265,7 +271,7 @@ public final class DeploymentReader {
         if (client) {
             check.publishedEvents();
         }
-        BatchHook hook = hooks.batchHook(check, fields);
+        BatchHook hook = hooks.batchHook(check, fields, configured && releases && !client);
         List<Migration> migrations = hooks.migrations(releases);
         table.reads().values().stream()
                 .filter(read -> Roles.event(read).isEmpty() && !table.isCollaboratorAccessor("set", read))
@@ -328,15 +334,6 @@ public final class DeploymentReader {
                                 + " instead, such as a record for a lambda or a List for an Iterable");
             }
         }
-        BatchHook hook = bean.batchHook();
-        if (hook != null && bean.own() == null) {
-            problems.warning(
-                    DeploymentWarnings.APPLY_BATCH_WITHOUT_RESTORE,
-                    hook.where(),
-                    "is an @ApplyBatch that misses the writes which other nodes apply during a"
-                            + " rollout. Add @Snapshot and @Restore methods, and rebuild your store in the"
-                            + " latter");
-        }
     }
 
     /** Reports the parts of a bean that need a replica, which a client lacks. */
@@ -355,7 +352,7 @@ public final class DeploymentReader {
                         DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT,
                         write.where(),
                         "has forward = false, and a client never leads, so every call here fails with"
-                                + " NotLeaderException. Call it on the leader");
+                                + " NotLeaderException. Remove forward = false, or call it only on the leader");
             }
         }
         BatchHook hook = bean.batchHook();
@@ -378,7 +375,8 @@ public final class DeploymentReader {
                         bean.javaClass().getSimpleName(),
                         "has the name " + bean.name() + " of "
                                 + other.javaClass().getName() + " in group " + bean.group()
-                                + ". Give one of them another name: @Replicated(\"...\")");
+                                + ". Annotate the class with " + annotation(bean.type(), "NewName")
+                                + ". If it has stored data, rename the other bean instead");
             }
         }
     }
@@ -399,7 +397,8 @@ public final class DeploymentReader {
                                     + field.getJavaMember().getName(),
                             "injects " + other.javaClass().getSimpleName() + " of group " + other.group()
                                     + " into a bean of group " + bean.group()
-                                    + ": such calls are neither atomic nor deterministic. Call it from outside");
+                                    + ": such calls are neither atomic nor deterministic. Remove the injection,"
+                                    + " and call both beans from one that is not replicated");
                 }
             }
         }
@@ -419,17 +418,21 @@ public final class DeploymentReader {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // both come from one collection
     private void checkBystander(AnnotatedType<?> other, Collection<AnnotatedType<?>> types) {
-        for (AnnotatedType<?> type : types) {
-            if (type.getJavaClass().isAssignableFrom(other.getJavaClass()) && type != other) {
-                problems.error(
-                        DeploymentErrors.SUBCLASS_IS_BEAN,
-                        other.getJavaClass().getSimpleName(),
-                        "is a separate bean that extends the replicated class "
-                                + type.getJavaClass().getSimpleName()
-                                + ", so its state would be local. Annotate it with @Replicated or @Vetoed");
-            }
+        String where = other.getJavaClass().getSimpleName();
+        Optional<AnnotatedType<?>> parent = ClassMembers.hierarchy(other.getJavaClass())
+                .flatMap(at -> types.stream().filter(type -> type.getJavaClass() == at))
+                .findFirst();
+        if (parent.isPresent() && other.isAnnotationPresent(Specializes.class)) {
+            problems.error(DeploymentErrors.DECORATED, where, ClassCheck.SPECIALIZES);
+        } else if (parent.isPresent()) {
+            problems.error(
+                    DeploymentErrors.SUBCLASS_IS_BEAN,
+                    where,
+                    "is a separate bean that extends the replicated class "
+                            + parent.get().getJavaClass().getSimpleName()
+                            + ", so its state would be local. Annotate it with " + annotation(parent.get(), "")
+                            + ", or with @Vetoed if it is not meant to be a bean");
         }
     }
 }

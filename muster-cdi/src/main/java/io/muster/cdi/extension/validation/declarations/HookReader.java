@@ -15,6 +15,7 @@ import io.muster.cdi.extension.model.ReplicatedBean.Signature;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.SnapshotMethods;
 import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 import java.lang.annotation.Annotation;
@@ -30,7 +31,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds and checks the methods of a bean that only Muster calls. Reports problems 1111 and 1602 to 1604. */
+/** Finds and checks the methods of a bean that only Muster calls. Reports problems 1111, 1602 to 1604 and 1606. */
 public record HookReader(Class<?> type, MethodTable table, Problems problems) {
     private static final List<Class<?>> RANGE = List.of(long.class, long.class, long.class);
 
@@ -75,9 +76,9 @@ public record HookReader(Class<?> type, MethodTable table, Problems problems) {
         return invoker(method, DeploymentErrors.SNAPSHOT_METHODS, role, fault);
     }
 
-    /** Returns the {@link ApplyBatch} method, or null if there is no valid one. */
+    /** Returns the {@link ApplyBatch} method, or null if there is no valid one. A standby skips batches. */
     @Nullable
-    BatchHook batchHook(CodeCheck code, StateReader state) {
+    BatchHook batchHook(CodeCheck code, StateReader state, boolean mayBeStandby) {
         List<Method> methods = annotated(ApplyBatch.class);
         if (methods.isEmpty()) {
             return null;
@@ -85,23 +86,35 @@ public record HookReader(Class<?> type, MethodTable table, Problems problems) {
         Method method = methods.getFirst();
         String where = table.where(method);
         String fault = fault(methods, List.of(List.of(), RANGE), List.of("", "long first, long last, long term"));
-        if (fault == null
-                && (Modifier.isPublic(method.getModifiers())
-                        || hasRole(method, List.of(Read.class, Snapshot.class, Restore.class)))) {
-            fault = " that is public or has another role, but only Muster may call it. Make it non-public, without"
-                    + " other annotations of Muster";
+        if (methods.size() == 1 && hasRole(method, List.of(Read.class, Snapshot.class, Restore.class))) {
+            fault = " that has another role. Move @ApplyBatch to a private method of its own";
+        } else if (fault == null && Modifier.isPublic(method.getModifiers())) {
+            fault = " that is public, but only Muster may call it. Make it non-public";
+        }
+        if (mayBeStandby
+                && annotated(Snapshot.class).isEmpty()
+                && annotated(Restore.class).isEmpty()) {
+            problems.warning(
+                    DeploymentWarnings.APPLY_BATCH_WITHOUT_RESTORE,
+                    where,
+                    "is an @ApplyBatch that misses the writes which other nodes apply during a rollout. Add"
+                            + " @Snapshot void save(SnapshotOut out) and @Restore void load(SnapshotIn in)."
+                            + " Rebuild your store in load, from the fields and from what save has written");
         }
         Invoker invoker = invoker(method, DeploymentErrors.APPLY_BATCH_SIGNATURE, "is an @ApplyBatch", fault);
         if (invoker == null) {
             return null;
         }
-        Stream.concat(code.changes(method).stream(), state.changes(method, where).stream())
-                .forEach(change -> problems.report(
-                        Severity.HAZARD,
-                        DeploymentErrors.APPLY_BATCH_WRITES,
-                        where,
-                        "is an @ApplyBatch and " + change
-                                + ", but batches differ between replicas. Change only transient fields there"));
+        List<String> changes = Stream.concat(code.changes(method).stream(), state.changes(method, where).stream())
+                .toList();
+        if (!changes.isEmpty()) {
+            problems.report(
+                    Severity.HAZARD,
+                    DeploymentErrors.APPLY_BATCH_WRITES,
+                    where,
+                    "is an @ApplyBatch and " + String.join(" and ", changes) + ", but batches differ between replicas."
+                            + " Make a field transient if only this method reads it. Move other changes into a write");
+        }
         return new BatchHook(where, invoker, method.getParameterCount() > 0);
     }
 
@@ -147,7 +160,8 @@ public record HookReader(Class<?> type, MethodTable table, Problems problems) {
     private @Nullable String fault(List<Method> methods, List<List<Class<?>>> parameters, List<String> declarations) {
         Method method = methods.getFirst();
         if (methods.size() > 1) {
-            return ", and so is " + table.where(methods.get(1)) + ". Annotate only one, and let it call the other";
+            return ", and so is " + table.where(methods.get(1))
+                    + ". Annotate only one, make the other private, and call it from the first";
         }
         boolean fits = parameters.contains(List.of(method.getParameterTypes()))
                 && method.getReturnType() == void.class

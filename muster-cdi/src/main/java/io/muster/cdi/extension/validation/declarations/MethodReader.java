@@ -148,7 +148,9 @@ public final class MethodReader {
                                 + ". This affects only a caller on a standby, a bulk call and a repeated call. "
                                 + (isOfLibrary(problem, method, thrown)
                                         ? "Catch it, and throw an exception of your own"
-                                        : problem.advice())));
+                                        : problem.advice().contains("(transient)")
+                                                ? "Replace the field with one of a supported type, such as String"
+                                                : problem.advice())));
         return new WriteMethod(
                 where,
                 id,
@@ -308,8 +310,8 @@ public final class MethodReader {
                     problems.error(
                             DeploymentErrors.FALLBACK_METHOD,
                             where,
-                            "names a fallback method, which would run on this replica only. Use a FallbackHandler, or"
-                                    + " put @Fallback on the calling bean");
+                            "names a fallback method, which would run on this replica only. Move its code to a"
+                                    + " FallbackHandler, and replace fallbackMethod with value = TheHandler.class");
                 }
             } catch (ReflectiveOperationException otherAnnotation) {
                 // This is an unrelated annotation with the same name.

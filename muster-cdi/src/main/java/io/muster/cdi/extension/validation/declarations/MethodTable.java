@@ -28,6 +28,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -52,6 +53,7 @@ public final class MethodTable {
     private final Map<Signature, Method> writes = new LinkedHashMap<>();
     private final Map<Signature, Method> reads = new LinkedHashMap<>();
     private final Map<Signature, Method> others = new LinkedHashMap<>();
+    private final Set<Method> unmarked = new HashSet<>();
 
     public MethodTable(AnnotatedType<?> type, Problems problems) {
         this(type, method -> false, problems);
@@ -78,6 +80,8 @@ public final class MethodTable {
                 assign(Signature.of(method), method);
             }
         }
+        // These are reported already, and would be reported again as reads that change the state.
+        reads.values().removeAll(unmarked);
     }
 
     /** Returns whether the bean has a {@link Replicated} method. Its other methods must be valid reads then. */
@@ -207,14 +211,15 @@ public final class MethodTable {
     }
 
     private void checkOverride(Method overriding, Method overridden) {
-        if (isWrite(overridden) && !isWrite(overriding)) {
+        if (isWrite(overridden) && !isWrite(overriding) && unmarked.add(overriding)) {
             String missing = is(overridden, Replicated.class) ? "@Replicated" : "@Write";
             problems.error(
                     DeploymentErrors.UNMARKED_OVERRIDE,
                     where(overriding),
                     "overrides a " + writeAnnotation(overridden) + " of "
-                            + overridden.getDeclaringClass().getSimpleName() + " without " + missing + ". Add "
-                            + missing + ", or it would run on one node only");
+                            + overridden.getDeclaringClass().getSimpleName() + " without " + missing
+                            + ", so it would run on one node only. Copy the annotations of the overridden method,"
+                            + " with their attributes");
         }
     }
 

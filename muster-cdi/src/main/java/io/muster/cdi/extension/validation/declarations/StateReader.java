@@ -193,7 +193,7 @@ final class StateReader {
         twice.forEach(id -> problems.error(
                 DeploymentErrors.DUPLICATE_FIELD_ID,
                 id,
-                "identifies two state fields in classes with the same simple name. Rename one of the fields"));
+                "identifies two state fields in classes with the same simple name. Rename the newer field"));
         Set<String> broken = new HashSet<>();
         Set<String> data = state.problems().isEmpty() ? Set.of() : changedBy(writes);
         for (CodecProblem problem : state.problems()) {
