@@ -64,8 +64,8 @@ class RemediesTest {
                     : answers("mistaken", source, config, 1) + " " + warnings.with("MUSTER-1");
         }
         assertEquals(List.of(), remedy.missingIn(said), said);
-        List<String> plain =
-                answers("plain", source.replaceAll("@(Replicated|Write|Read|ClusterScheduled)\\b(\\(.*?\\))?", ""), config, 1);
+        assertFalse(remedy.isRepeatedIn(said), said);
+        List<String> plain = answers("plain", remedy.plain(), config, 1);
         try (Warnings warnings = new Warnings()) {
             assertEquals(plain, answers("edited", remedy.source(true), remedy.config(true), 3));
             assertEquals(
@@ -183,7 +183,9 @@ class RemediesTest {
                 for (String name : List.of("old", "a", "b", "a")) {
                     if (name.equals("b") && nodes > 1) {
                         sim.converge();
-                        sim.bean("n1", Cluster.class).administration().snapshot("default", Duration.ofSeconds(20));
+                        Cluster cluster = sim.bean("n1", Cluster.class);
+                        cluster.groups()
+                                .forEach(group -> cluster.administration().snapshot(group, Duration.ofSeconds(20)));
                         sim.nodes().forEach(sim::crash);
                         sim.restartAll();
                     }

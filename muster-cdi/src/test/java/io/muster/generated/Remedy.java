@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 /** A program with mistakes, the messages that it gets, and the edits that these messages name. */
 record Remedy(List<String> lines) {
     private static final Pattern EDIT = Pattern.compile("\\[\\[(.*?) => (.*?)]](?!])");
+    private static final Pattern MESSAGE = Pattern.compile("MUSTER-1\\d{3} [A-Z][^ ]*: .{20}");
 
     @SuppressWarnings("InlineFormatString")
     private static final String PROGRAM = """
@@ -26,7 +28,7 @@ record Remedy(List<String> lines) {
             import jakarta.enterprise.context.*;
             import jakarta.enterprise.context.control.*;
             import jakarta.enterprise.event.*;
-            import jakarta.enterprise.inject.Produces;
+            import jakarta.enterprise.inject.*;
             import jakarta.inject.*;
             import jakarta.interceptor.*;
             import java.lang.annotation.Retention;
@@ -46,7 +48,7 @@ record Remedy(List<String> lines) {
                 public enum Color { RED, GREEN }
                 %s
                 @ApplicationScoped public static class Other { %s }
-                %s class Store {
+                %s class Store %s {
                     private final List<String> log = new ArrayList<>();
                     %s
                     %s
@@ -86,15 +88,36 @@ record Remedy(List<String> lines) {
                 .toList();
     }
 
+    /** Returns whether a text has a second message, although the program must get only one. */
+    boolean isRepeatedIn(String said) {
+        return lines.contains("alone")
+                && MESSAGE.matcher(said)
+                                .results()
+                                .map(MatchResult::group)
+                                .distinct()
+                                .count()
+                        > 1;
+    }
+
     String source(boolean edited) {
         String add = part("add", edited, "");
+        String group = edited ? part("group", true, "") : "";
+        String inGroup =
+                "if (!cluster.groups().equals(List.of(\"" + group + "\"))) { return \"\" + cluster.groups(); }";
         return PROGRAM.formatted(
-                part("types", edited, ""),
+                part("types", edited, "") + (group.isEmpty() ? "" : "@Inject Cluster cluster;"),
                 part("other", edited, ""),
                 part("head", edited, "@ApplicationScoped public static"),
+                part("parent", edited, ""),
                 part("store", edited, ""),
                 add.isEmpty() ? "" : "@Replicated public void add(String name) { " + add + " }",
-                part("call", edited, "store.add(name);"));
+                (group.isEmpty() ? "" : inGroup) + part("call", edited, "store.add(name);"));
+    }
+
+    /** Returns the program without replication, whose answers are the expected ones. */
+    String plain() {
+        return source(lines.contains("plain edited"))
+                .replaceAll("@(Replicated|Write|Read|ClusterScheduled)\\b(\\(.*?\\))?", "");
     }
 
     String config(boolean edited) {
