@@ -207,6 +207,11 @@ public final class Codecs {
         return JsonLikeShape.occursIn(codec.shape());
     }
 
+    /** Sets whether the codecs of services that this JVM builds from now on accept a JPA entity with a warning. */
+    public static void acceptJpaEntities(boolean accepts) {
+        JpaEntities.onlyWarn(accepts);
+    }
+
     /** Returns a message for each JPA entity that the values of a codec can contain. */
     public static List<String> jpaEntities(TypeCodec<?> codec) {
         return JpaEntities.messages(codec.shape());

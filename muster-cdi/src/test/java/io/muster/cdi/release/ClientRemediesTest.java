@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
 import io.muster.cdi.ApplyBatch;
-import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.EventsMissed;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Restore;
@@ -109,7 +108,6 @@ class ClientRemediesTest {
 
         private volatile List<String> lines = List.of();
 
-        @DeterminismReviewed("MUSTER-1134: why")
         void on(@Observes EventsMissed missed) {
             lines = journal.lines();
         }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A JPA entity is no value where a provider is present. */
 @Tag("slow")
+@SuppressWarnings("SameNameButDifferent") // two builds of one application
 class JpaValueTest {
     private static void addProvider() {
         PersistenceProviderResolverHolder.setPersistenceProviderResolver(new PersistenceProviderResolver() {

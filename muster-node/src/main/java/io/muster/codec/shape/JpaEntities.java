@@ -7,7 +7,6 @@ import java.lang.annotation.Annotation;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -15,9 +14,6 @@ import java.util.stream.Stream;
  * loaded. Without a provider, an entity is an ordinary class. Thread-safe.
  */
 public final class JpaEntities {
-    /** Matches the part of a message that names an entity. */
-    public static final Pattern IN_MESSAGE = Pattern.compile("[\\w.$]+ is a JPA entity");
-
     private static final Logger LOG = System.getLogger("io.muster.codec");
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
     private static volatile boolean onlyWarns;
@@ -83,8 +79,8 @@ public final class JpaEntities {
     }
 
     static String advice(Class<?> type) {
-        return "Pass its id, or a record with the fields that you need. To keep entities that are stored already, or that"
-                + " no database holds, annotate " + type.getSimpleName() + " with @DeterminismReviewed(\""
+        return "Pass its id, or a record with the fields that you need. To keep entities that are stored already, or"
+                + " that no database holds, annotate " + type.getSimpleName() + " with @DeterminismReviewed(\""
                 + DeploymentWarnings.JPA_ENTITY + ": why\")";
     }
 }

@@ -59,15 +59,18 @@ public final class UnsupportedTypes {
             return new Refusal(
                     CodecProblem.Kind.OPEN_TYPE,
                     type.getSimpleName() + " is open: any class may implement it",
-                    type == Iterable.class
-                            ? "Declare a Collection or a List"
-                            : type == Runnable.class || type.getPackageName().equals("java.util.function")
-                            ? "Code cannot be stored. Keep listeners in a bean that is not replicated. To notify them on"
-                                    + " every node, call ApplyContext.publish(event) in the write, and observe the event"
-                                    + " in that bean. In place of other code, pass values"
-                            : "Declare a concrete type or a sealed one");
+                    adviceForOpen(type));
         }
         return closed(type, "Use another type, or " + ALTERNATIVES);
+    }
+
+    private static String adviceForOpen(Class<?> type) {
+        if (type == Runnable.class || type.getPackageName().equals("java.util.function")) {
+            return "Code cannot be stored. Keep listeners in a bean that is not replicated. To notify them on every"
+                    + " node, call ApplyContext.publish(event) in the write, and observe the event in that bean. In"
+                    + " place of other code, pass values";
+        }
+        return type == Iterable.class ? "Declare a Collection or a List" : "Declare a concrete type or a sealed one";
     }
 
     /** Returns what to use in place of a library's type that cannot be encoded. */

@@ -2,7 +2,6 @@ package io.muster.cdi.extension.model;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
-import io.muster.codec.shape.JpaEntities;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,6 +52,9 @@ public final class Problems {
             DeploymentWarnings.VALUE_NOT_STORABLE,
             DeploymentWarnings.UNKNOWN_CALL);
 
+    /** A JPA entity is one cause, whichever bean or service refuses it. */
+    private static final Pattern ENTITY = Pattern.compile("[\\w.$]+ is a JPA entity");
+
     private final TreeSet<DeploymentProblem> found = new TreeSet<>();
 
     /** The advice that goes before all other messages, by the causes to which it applies. */
@@ -73,7 +76,6 @@ public final class Problems {
     /** Applies {@code muster.checks.determinism}, also to the problems so far. */
     public void configure(MusterConfig config) {
         onlyWarns = CdiKeys.onlyWarns(config);
-        JpaEntities.onlyWarn(onlyWarns);
     }
 
     /** Returns a copy for another run of a check. */
@@ -122,12 +124,14 @@ public final class Problems {
 
     /** Returns the cause of a problem. For a type, that is the end of its path and the reason, without the advice. */
     private static String cause(String code, String where, String what) {
-        Matcher entity = JpaEntities.IN_MESSAGE.matcher(what);
+        Matcher entity = ENTITY.matcher(what);
         if (entity.find()) {
             return entity.group();
         }
         // Such a reason names its type, whichever container holds it.
-        int last = what.contains(" is open: ") ? where.length() : where.lastIndexOf(": ");
+        int last = what.contains(" is open: ") || what.contains(" of a library cannot")
+                ? where.length()
+                : where.lastIndexOf(": ");
         return OF_TYPES.contains(code) && last >= 0
                 ? where.substring(last) + what.split("\\. ", 2)[0]
                 : code + where + what;

@@ -6,7 +6,8 @@
  *
  * <p>{@code DeploymentReader} checks declarations and builds the model. {@code LocalValueCheck} then runs the one
  * data-flow analysis, {@code DataFlow}, on each method, and the other checks evaluate its trace. {@code CallTable}
- * lists the calls that are safe, and {@code EntranceCheck} follows what leaves a bean. What is certainly wrong is an error, and what is unknown is a warning.
+ * lists the calls that are safe, and {@code EntranceCheck} follows what leaves a bean.
+ * What is certainly wrong is an error, and what is unknown is a warning.
  *
  * <table>
  * <caption>The walks over bytecode, here and in {@code io.muster.bytecode}</caption>

@@ -94,9 +94,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
 
     /** Checks a call of a replicated bean from another class. */
     void inCaller(DataFlow flow, Trace.Call call) {
-        // A write whose parameter cannot be stored, such as a listener, has a message that tells more.
-        if (call.site().chain().reviewed()
-                || !problems.causesAt(call.effect().where().split("\\(", 2)[0]).isEmpty()) {
+        if (call.site().chain().reviewed() || hasUnstorableParameter(call)) {
             return;
         }
         String callee = call.effect().where();
@@ -153,6 +151,11 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                             + ", which can fail without a quorum, so the surviving nodes would be restarted. Replace"
                             + " @Liveness by @Readiness");
         }
+    }
+
+    /** Returns whether a write takes a listener or the like. The message about that tells more. */
+    private boolean hasUnstorableParameter(Trace.Call call) {
+        return !problems.causesAt(call.effect().where().split("\\(", 2)[0]).isEmpty();
     }
 
     /** Returns whether a step is an operator of Mutiny whose callback a later {@code retry()} runs again. */

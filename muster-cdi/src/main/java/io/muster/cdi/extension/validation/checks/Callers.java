@@ -2,8 +2,10 @@ package io.muster.cdi.extension.validation.checks;
 
 import io.muster.bytecode.Classes;
 import io.muster.cdi.CallOptions;
+import io.muster.cdi.EventsMissed;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Roles;
 import io.muster.cdi.extension.validation.flow.ApplicationClasses;
 import io.muster.cdi.extension.validation.flow.CodeWalk;
 import io.muster.cdi.extension.validation.flow.CopyObjects;
@@ -86,6 +88,13 @@ public final class Callers {
     public static boolean isTest(Class<?> type) {
         return ClassMembers.methods(type).stream()
                 .anyMatch(method -> ApplicationClasses.hasAnnotation(method, "org\\.(junit|testng)\\..*"));
+    }
+
+    /** Returns whether a class keeps a copy of replicated data up to date, which it must reload at missed events. */
+    static boolean followsEvents(Class<?> type) {
+        return ClassMembers.methods(type).stream()
+                .flatMap(method -> Roles.event(method).stream())
+                .anyMatch(event -> event.getType() == EventsMissed.class);
     }
 
     /** Returns the classes that a producer may instantiate, among those that its class names. */

@@ -47,7 +47,8 @@ record CounterCheck(BeanEffects effects, String where, Problems problems) {
         }
 
         for (Trace.Call call : flow.trace().calls) {
-            for (Nondeterminism source : flow.heap().deepSources(call.arguments()).sources()) {
+            for (Nondeterminism source :
+                    flow.heap().deepSources(call.arguments()).sources()) {
                 Field counter = source.field();
                 if (counter != null && counters.contains(counter) && puts(call)) {
                     source.report(
@@ -55,9 +56,11 @@ record CounterCheck(BeanEffects effects, String where, Problems problems) {
                             Severity.WARNING,
                             DeploymentWarnings.LOCAL_DEPENDENCY,
                             where,
-                            "passes a number from " + FieldModel.name(counter) + " to " + call.effect().where()
+                            "passes a number from " + FieldModel.name(counter) + " to "
+                                    + call.effect().where()
                                     + ", but each node counts for itself, so two entries can get the same number. Move"
-                                    + " the counter into " + call.effect().bean().getSimpleName()
+                                    + " the counter into "
+                                    + call.effect().bean().getSimpleName()
                                     + ", without static, and draw the number in that write");
                 }
             }

@@ -28,7 +28,9 @@ import java.util.stream.Stream;
 record KeptResultCheck(DataFlow flow, String where, Problems problems) {
     void run() {
         for (Trace.Held held : flow.trace().held) {
-            if (held.site().chain().reviewed() || flow.application().files().isReviewed(held.field())) {
+            if (held.site().chain().reviewed()
+                    || flow.application().files().isReviewed(held.field())
+                    || Callers.followsEvents(held.field().getDeclaringClass())) {
                 continue;
             }
             Set<HeapObject> kept = flow.heap().reachable(held.value(), slot -> !slot.equals(Heap.PARTS));

@@ -135,8 +135,9 @@ final class ReadThenWriteCheck {
                 + Stream.of(caller.getParameters())
                         .map(each -> name(each.getParameterizedType()) + " " + each.getName())
                         .collect(Collectors.joining(", ", "(", ")"))
-                + ", and call that. Take ids and times there from Replayable. If the lines do I/O, inject Locks, and put"
-                + " try (Held held = locks.lock(\"" + store + "\").acquire(Duration.ofSeconds(10))) { ... } around them,"
+                + ", and call that. Take ids and times there from Replayable. If the lines do I/O, inject Locks,"
+                + " and put try (Held held = locks.lock(\"" + store
+                + "\").acquire(Duration.ofSeconds(10))) { ... } around them,"
                 + " and around all other code that changes this data. That call throws InterruptedException and"
                 + " TimeoutException";
     }
@@ -171,9 +172,12 @@ final class ReadThenWriteCheck {
     static boolean isSerial(@Nullable Executable method) {
         return method != null
                 && (Modifier.isSynchronized(method.getModifiers())
-                        || Stream.of(method.getAnnotations(), method.getDeclaringClass().getAnnotations())
+                        || Stream.of(
+                                        method.getAnnotations(),
+                                        method.getDeclaringClass().getAnnotations())
                                 .flatMap(Stream::of)
-                                .anyMatch(each -> SERIAL.contains(each.annotationType().getName())));
+                                .anyMatch(each ->
+                                        SERIAL.contains(each.annotationType().getName())));
     }
 
     /** Returns whether a lock is taken before the read, and not released before the write. */

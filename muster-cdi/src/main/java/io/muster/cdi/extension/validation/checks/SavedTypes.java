@@ -61,8 +61,8 @@ final class SavedTypes {
 
     private static boolean overlap(Set<Object> first, Set<Object> second) {
         return first.stream().anyMatch(one -> second.stream()
-                .anyMatch(other -> one instanceof Class<?> a && other instanceof Class<?> b
-                        ? a.isAssignableFrom(b) || b.isAssignableFrom(a)
+                .anyMatch(other -> (one instanceof Class<?> a && other instanceof Class<?> b)
+                        ? (a.isAssignableFrom(b) || b.isAssignableFrom(a))
                         : one.equals(other)));
     }
 

@@ -3,10 +3,8 @@ package io.muster.cdi.extension.validation.checks;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.cdi.ClusterScheduled;
-import io.muster.cdi.EventsMissed;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
-import io.muster.cdi.extension.model.Roles;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
@@ -100,10 +98,7 @@ public final class ScheduleMemoryCheck {
         Class<?> owner = field.getDeclaringClass();
         return (Collection.class.isAssignableFrom(field.getType()) || Map.class.isAssignableFrom(field.getType()))
                 && all.stream().anyMatch(bean -> owner.isAssignableFrom(bean) && !Stereotypes.isReplicated(bean))
-                // A cache that follows the events of writes is complete on every node.
-                && ClassMembers.methods(owner).stream()
-                        .flatMap(method -> Roles.event(method).stream())
-                        .noneMatch(event -> event.getType() == EventsMissed.class);
+                && !Callers.followsEvents(owner);
     }
 
     /** Returns a method that adds to a collection after the initialization, preferably one of its own class. */

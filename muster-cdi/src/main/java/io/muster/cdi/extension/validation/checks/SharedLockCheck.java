@@ -51,7 +51,9 @@ final class SharedLockCheck {
             for (Site step : call.site().path()) {
                 ClassFile.Use use = flow.sites().use(step);
                 Class<?> owner = step.chain().type();
-                String write = use != null && use.owner().matches("java/util/.*Map") && use.name().matches("compute.*|merge")
+                String write = use != null
+                                && use.owner().matches("java/util/.*Map")
+                                && use.name().matches("compute.*|merge")
                         ? maps.get(owner)
                         : ReadThenWriteCheck.isSerial(step.chain().executable()) ? monitors.get(owner) : null;
                 if (write != null && concerns(method) && !call.site().chain().reviewed()) {

@@ -106,8 +106,7 @@ public record CodeCheck(
                     DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT,
                     table.where(write),
                     "publishes events, which only the observers on members get. On a client, observe EventsMissed"
-                            + " and read the bean again. If the observer keeps the result, annotate it with"
-                            + " @DeterminismReviewed(\"" + DeploymentErrors.COPY_CHANGED + ": why\")");
+                            + " and read the bean again");
         }
     }
 

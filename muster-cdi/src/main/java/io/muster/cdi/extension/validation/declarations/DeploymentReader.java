@@ -8,6 +8,7 @@ import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanKeys;
 import io.muster.cdi.extension.model.BeanMethod;
+import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.DirectMethod;
@@ -106,6 +107,7 @@ public final class DeploymentReader {
         Consistency level =
                 reading.config().map(config -> config.calls().readDefault()).orElse(Consistency.LINEARIZABLE);
         reading.config().ifPresent(problems::configure);
+        reading.config().map(CdiKeys::onlyWarns).ifPresent(Codecs::acceptJpaEntities);
         Set<Class<?>> replicated = new HashSet<>();
         types.forEach(type -> replicated.add(type.getJavaClass()));
         codecs = codecs.forBeans(replicated);

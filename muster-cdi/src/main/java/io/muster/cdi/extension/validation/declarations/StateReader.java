@@ -141,6 +141,13 @@ final class StateReader {
                 || (Modifier.isFinal(field.getModifiers()) && Monitors.isMonitor(field))) {
             return true;
         }
+        // The analysis of the initializers is costly, and most stores have only plain containers.
+        if ((Map.class.isAssignableFrom(field.getType()) || Collection.class.isAssignableFrom(field.getType()))
+                && LocalFields.fields(type.getJavaClass()).stream().allMatch(each -> each.getAnnotations().length == 0)
+                && LocalFields.initializers(type.getJavaClass()).stream()
+                        .allMatch(each -> each.getParameterCount() == 0)) {
+            return false;
+        }
         Set<HeapObject> objects = local.initial(type.getJavaClass(), field)
                 .without(HeapObject.Service.class)
                 .objects();

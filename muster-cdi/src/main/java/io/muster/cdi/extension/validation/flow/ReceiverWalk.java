@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * visited code reads, and the classes that visited code instantiates. An implementation that is injected elsewhere is
  * therefore not visited.
  *
- * <p>{@link CodeWalk} reaches fewer methods. Its reach must not change, because it decides how the exceptions of a write
- * are stored.
+ * <p>{@link CodeWalk} reaches fewer methods. Its reach must not change, because it decides how the exceptions of a
+ * write are stored.
  */
 public final class ReceiverWalk {
     private static final int METHODS_MAX = 5_000;
