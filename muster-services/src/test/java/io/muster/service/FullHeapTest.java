@@ -186,6 +186,18 @@ class FullHeapTest {
     }
 
     @Test
+    void aShortPeakOnOneMemberForcesNoCollection() {
+        start(3);
+        add(5);
+        List<Long> before = measurements();
+        application.put(sim.leader("default"), 60L << 20);
+        sim.runFor(Duration.ofSeconds(20));
+        assertEquals(before, measurements());
+        sim.runFor(Duration.ofSeconds(20));
+        assertNotEquals(before, measurements());
+    }
+
+    @Test
     void garbagePausesOnlyOneFollower() {
         start(3);
         add(5);

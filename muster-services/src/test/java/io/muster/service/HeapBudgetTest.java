@@ -554,6 +554,7 @@ class HeapBudgetTest {
         start();
         put(0, 10);
         sim.holdHeap("n2", () -> 9_500_000);
+        sim.runFor(Duration.ofSeconds(30));
         assertEquals(List.of("heap"), problems("this node's heap is full"));
         put(10, 3);
     }

@@ -49,6 +49,9 @@ public final class HeapMonitor {
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PRESSED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** The time within which the JVM itself removes garbage from a critical heap. */
+    private static final long GARBAGE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     /**
      * How long a report counts, also if its sender seems to be down. A member that measures is silent, and a second
      * pause at that time would cost the quorum.
@@ -85,6 +88,10 @@ public final class HeapMonitor {
     private long steppedAt;
     private long sentAt;
     private long activeSince;
+
+    /** When the collections last left this node's own heap below the critical mark. */
+    private long roomyAt;
+
     private boolean active;
     private boolean starting = true;
 
@@ -135,6 +142,7 @@ public final class HeapMonitor {
         boolean matters = budget.data() >= smallest / NEGLIGIBLE_PARTS;
         if (matters && !active) {
             activeSince = now;
+            roomyAt = now;
             sentAt = now - CALM_NANOS;
         }
         active = matters;
@@ -170,7 +178,8 @@ public final class HeapMonitor {
         boolean tooSmall = starting && smaller && alone.bound() - alone.evictable() >= alone.at(HeapUsage.FULL);
         starting &= tooSmall || !informed || held.containsValue(Standing.BEHIND);
         // A member that is fuller than the others refuses nothing, but must be able to say so.
-        boolean due = (tooSmall || own.retained() >= alone.at(HeapUsage.CRITICAL)) && gauge.hasTime(now);
+        roomyAt = own.retained() < alone.at(HeapUsage.CRITICAL) ? now : roomyAt;
+        boolean due = (tooSmall || now - roomyAt >= GARBAGE_NANOS) && gauge.hasTime(now);
 
         HeapBudget.View all = new HeapBudget.View(reports, "", false);
         String fullest = "";
