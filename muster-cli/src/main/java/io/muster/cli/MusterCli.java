@@ -3,7 +3,6 @@ package io.muster.cli;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
 import io.muster.Outcome;
-import io.muster.config.ConfigText;
 import io.muster.json.Json;
 import io.muster.service.management.ManagementException;
 import java.io.Console;
@@ -106,13 +105,6 @@ public final class MusterCli extends ClusterVerbs {
     static int run(Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
         CommandLine line = commandLine(environment, out, err);
         MusterCli cli = line.getCommand();
-        for (int i = 1; i < args.length; i++) {
-            String[] option = (args[i].startsWith("--") ? args[i] : args[i - 1] + "=" + args[i]).split("=", 2);
-            String doubt = option[0].startsWith("--") && option.length == 2 ? ConfigText.doubtAbout(option[1]) : null;
-            if (doubt != null) {
-                err.println("muster: if " + option[0] + " is a duration, " + doubt);
-            }
-        }
         try {
             return line.setOut(out)
                     .setErr(err)

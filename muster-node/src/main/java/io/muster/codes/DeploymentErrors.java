@@ -84,6 +84,7 @@ public final class DeploymentErrors {
     public static final String SCHEDULE_TIMES = "MUSTER-1613";
     public static final String ADOPTED_METHOD = "MUSTER-1614";
     public static final String SCHEDULE_READS_NODE = "MUSTER-1620";
+    public static final String SCHEDULE_WITHOUT_ZONE = "MUSTER-1621";
     public static final String UNNAMED_COLLECTION = "MUSTER-1630";
     public static final String COLLECTION_DECLARATION = "MUSTER-1631";
     public static final String COLLECTION_TYPES_DIFFER = "MUSTER-1632";

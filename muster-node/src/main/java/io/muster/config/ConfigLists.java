@@ -1,11 +1,13 @@
 package io.muster.config;
 
 import io.muster.spi.ConfigKey;
+import io.muster.ConfigKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -14,18 +16,26 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads list values, written on one line or as the indexed and named keys into which YAML is flattened. */
-final class ConfigLists {
-    private static final List<ConfigKey<?>> KEYS =
-            List.of(ClusterKeys.PEERS, ClusterKeys.NODE_LABELS, StorageKeys.GROUPS_RETIRED);
+public final class ConfigLists {
     private static final Pattern ELEMENT = Pattern.compile("(?:\\[(\\d{1,4})]|\\.(\\d{1,4})(?=\\.|$))?(?:\\.(.+))?");
     private static final Set<String> PEER_FIELDS = Set.of("id", "name", "host", "port", "address");
     private static final int ELEMENTS_MAX = 1000;
 
     private ConfigLists() {}
 
-    /** Returns whether a property name denotes one element of a list setting, such as {@code muster.peers[0]}. */
-    static boolean isElement(String name) {
-        return KEYS.stream().anyMatch(key -> element(key, name) != null);
+    /** Returns the setting of which a property, such as {@code muster.peers[0]}, is one element. */
+    public static Optional<String> listOf(String name) {
+        return !name.startsWith("muster.") || KeyCatalog.known(name)
+                ? Optional.empty()
+                : KeyCatalog.all().stream()
+                        .filter(key -> element(key, name) != null)
+                        .map(ConfigKey::name)
+                        .findFirst();
+    }
+
+    /** Returns whether a setting also accepts a map. For any other, the meaning of a map would be a guess. */
+    static boolean hasNamedElements(ConfigKey<?> key) {
+        return key.equals(ClusterKeys.PEERS) || key.equals(ClusterKeys.NODE_LABELS);
     }
 
     private static @Nullable Matcher element(ConfigKey<?> key, String name) {
@@ -33,10 +43,8 @@ final class ConfigLists {
             return null;
         }
         Matcher matcher = ELEMENT.matcher(name.substring(key.name().length()));
-        // Retired groups are deleted, so that key accepts no map, whose meaning would be a guess.
-        return matcher.matches() && (matcher.group(3) == null || !key.equals(StorageKeys.GROUPS_RETIRED))
-                ? matcher
-                : null;
+        boolean plain = key.definition().type() == ConfigKeys.Type.TEXT;
+        return matcher.matches() && (hasNamedElements(key) || (plain && matcher.group(3) == null)) ? matcher : null;
     }
 
     /**

@@ -49,6 +49,9 @@ public final class ConfigText {
             } else if (part.group(2).isEmpty() && part.start() == 0 && part.end() == value.length()) {
                 throw new IllegalArgumentException("'" + value + "' has no unit: write " + value + "ms or " + value
                         + "s; durations look like 300ms, 2s, 5m, 1h or 7d");
+            } else if (part.group(2).equals("M") && part.start() == 0 && part.end() == value.length()) {
+                throw new IllegalArgumentException("'" + value + "' can mean minutes or months: write " + part.group(1)
+                        + "min, or days such as 30d for a month");
             }
             long unit = nanosOf(part.group(2));
             BigInteger nanos = new BigDecimal(part.group(1))
@@ -73,13 +76,6 @@ public final class ConfigText {
             case "w", "wk", "week", "weeks" -> 604_800_000_000_000L;
             default -> 0;
         };
-    }
-
-    /** Returns the warning about a duration such as {@code 1M}, which is a month in other tools, or null. */
-    public static @Nullable String doubtAbout(String duration) {
-        return PlainText.of(duration).matches("[\\d.]+\\s*M")
-                ? "'" + shown(duration) + "' means minutes: write 'min' for minutes, or '30d' for a month"
-                : null;
     }
 
     private static IllegalArgumentException noDuration(String text) {

@@ -156,6 +156,10 @@ public final class ConfigValues {
     @Nullable
     String raw(ConfigKey<?> key) {
         String value = lookup(key.name());
+        if (value == null && key.definition().type() == ConfigKeys.Type.TEXT && !ConfigLists.hasNamedElements(key)) {
+            List<String> elements = ConfigLists.elements(key, names, this::lookup);
+            return elements.isEmpty() ? null : String.join(",", elements);
+        }
         boolean address = key.definition().type() == ConfigKeys.Type.PEERS
                 || key.definition().type() == ConfigKeys.Type.ADDRESS;
         if (value != null && !address && !key.definition().secret() && ConfigText.serviceLink(value)) {
@@ -251,10 +255,6 @@ public final class ConfigValues {
         }
         try {
             Duration duration = ConfigText.duration(value);
-            String doubt = ConfigText.doubtAbout(value);
-            if (doubt != null) {
-                warning(ConfigCodes.QUESTIONABLE, key.name(), doubt);
-            }
             if (duration.compareTo(Duration.ofMillis(key.definition().low())) >= 0
                     && duration.compareTo(Duration.ofMillis(key.definition().high())) <= 0) {
                 return duration;

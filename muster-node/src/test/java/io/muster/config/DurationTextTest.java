@@ -2,11 +2,12 @@ package io.muster.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterConfig;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,14 +25,13 @@ class DurationTextTest {
         assertThrows(IllegalArgumentException.class, () -> MusterConfig.duration(text));
     }
 
-    @ParameterizedTest
-    @CsvSource({"1M, 1", "1m, 0", "1MIN, 0"})
-    void aCapitalMWarns(String text, int warnings) {
-        String key = StorageKeys.HISTORY_RETENTION.name();
-        assertEquals(
-                warnings,
-                MusterConfig.read(Map.of(key, text)::get, List.of(key)).warnings().stream()
-                        .filter(problem -> problem.key().equals(key))
-                        .count());
+    @Test
+    void aCapitalMIsRefusedWithBothSpellings() {
+        String message = assertThrows(IllegalArgumentException.class, () -> MusterConfig.duration("3M"))
+                .getMessage();
+        assertTrue(message.contains("3min") && message.contains("30d"), message);
+        for (String clear : List.of("3m", "3MIN", "PT3M", "0H3M")) {
+            assertEquals(Duration.ofMinutes(3), MusterConfig.duration(clear));
+        }
     }
 }

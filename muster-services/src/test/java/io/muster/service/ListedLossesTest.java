@@ -1,6 +1,8 @@
 package io.muster.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
 import io.muster.Group;
@@ -33,8 +35,6 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -42,7 +42,6 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.StreamHandler;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,15 +49,11 @@ import org.junit.jupiter.api.Test;
 class ListedLossesTest {
     private static final Logger LOG = Logger.getLogger(Driver.LOG.getName());
 
-    private final Set<String> loggedCrons = new ConcurrentSkipListSet<>();
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Handler handler = new StreamHandler() {
         @Override
         public synchronized void publish(LogRecord line) {
             lines.add(String.valueOf(line.getMessage()));
-            if (String.valueOf(line.getMessage()).startsWith("MUSTER-0816")) {
-                loggedCrons.add(line.getMessage().split("'", -1)[1]);
-            }
         }
     };
     private ServiceCluster cluster;
@@ -100,16 +95,27 @@ class ListedLossesTest {
     }
 
     @Test
-    void aNumericWeekdayInTheFormOfQuartzIsOnlyLoggedBecauseItMayBeRight() {
-        List<String> doubtful = List.of("0 0 9 ? * 2-6", "0 0 9 ? * 6#3", "0 0 9 ? * MON,6L");
-        List<String> clear = List.of(
-                "0 0 9 ? * MON-FRI", "0 0 9 ? * FRI#3", "0 0 9 * * 2-6", "0 9 ? * 2", "0 0 9 ? * 0,6", "0 0 9 ? * 1-7");
-        start(
-                on -> Stream.concat(doubtful.stream(), clear.stream()).forEach(cron -> on.schedules()
-                        .register("s" + cron.hashCode(), Schedule.cron(cron), run -> {})),
-                Service.LOCKS);
-        assertEquals(doubtful.stream().map(cron -> "cron " + cron).toList(), List.copyOf(loggedCrons));
-        assertEquals(List.of(), listed("MUSTER-0816"));
+    void aNumericWeekdayInTheFormOfQuartzIsRefusedWithBothSpellings() {
+        start(on -> {}, Service.LOCKS);
+        Consumer<String> register =
+                cron -> node().schedules().register("s" + cron.hashCode(), Schedule.cron(cron), run -> {});
+        Map.of("2-6", "MON-FRI .* TUE-SAT", "6#3", "FRI#3 .* SAT#3", "MON,6L", "MON,FRIL .* MON,SATL")
+                .forEach((days, spellings) -> {
+                    String message = assertThrows(
+                                    IllegalArgumentException.class, () -> register.accept("0 0 9 ? * " + days))
+                            .getMessage();
+                    assertTrue(message.matches("MUSTER-0816 .* Write " + spellings + " .*"), message);
+                });
+        List.of(
+                        "0 0 9 ? * MON-FRI",
+                        "0 0 9 ? * FRI#3",
+                        "0 0 9 ? * MON,FRIL",
+                        "0 0 9 * * 2-6",
+                        "0 9 ? * 2",
+                        "0 0 9 ? * 0,6",
+                        "0 0 9 ? * 1-7")
+                .forEach(register);
+        assertEquals(7, node().schedules().list().size());
     }
 
     record Approval() implements WorkflowCode<String, String> {
@@ -130,11 +136,13 @@ class ListedLossesTest {
     }
 
     @Test
-    void aStoredScheduleInTheFormOfQuartzIsLogged() {
+    void aNewStoredScheduleInTheFormOfQuartzIsRefused() {
         startWorkflows();
-        put("report", StoredSchedule.cron("0 0 9 ? * 2", ZoneOffset.UTC));
-        node().storedSchedules().reschedule("report", StoredSchedule.cron("0 0 9  ? * 3", ZoneOffset.UTC));
-        assertEquals(List.of("cron 0 0 9 ? * 2", "cron 0 0 9 ? * 3"), List.copyOf(loggedCrons));
+        StoredSchedule doubtful = StoredSchedule.cron("0 0 9  ? * 2", ZoneOffset.UTC);
+        assertThrows(IllegalArgumentException.class, () -> put("report", doubtful));
+        put("report", StoredSchedule.cron("0 0 9 ? * MON", ZoneOffset.UTC));
+        assertThrows(
+                IllegalArgumentException.class, () -> node().storedSchedules().reschedule("report", doubtful));
     }
 
     /** Publishes a text with as many thousand characters as a command has bytes. */

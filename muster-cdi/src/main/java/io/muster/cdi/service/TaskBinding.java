@@ -1,10 +1,13 @@
 package io.muster.cdi.service;
 
 import io.muster.MusterConfig;
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Classes;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.ClusterSingleton;
 import io.muster.cdi.extension.model.InjectionSite;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codes.DeploymentErrors;
 import io.muster.options.OptionScope;
@@ -18,6 +21,7 @@ import io.muster.service.schedule.ClusterSingletons;
 import io.muster.service.schedule.Schedule;
 import io.muster.service.schedule.ScheduledRun;
 import io.muster.service.schedule.SingletonTask;
+import io.muster.service.schedule.internal.QuartzWeekdays;
 import jakarta.enterprise.inject.spi.Bean;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -25,11 +29,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 final class TaskBinding implements ServiceBinding {
     private static final Set<Class<?>> INJECTABLE =
             Set.of(Locks.class, ClusterSingletons.class, ClusterSchedules.class);
+
+    /** Matches the cron expressions that restrict only the second and the minute. */
+    private static final Pattern HOURLY = Pattern.compile("cron (\\S+( [*?]){4}|\\S+ \\S+( [*?]){4,5}) \\S+");
 
     private final Map<String, Class<? extends SingletonTask>> singletons = new TreeMap<>();
     private final Map<String, Scheduled> schedules = new TreeMap<>();
@@ -102,6 +111,10 @@ final class TaskBinding implements ServiceBinding {
         try {
             Schedule schedule = schedule(annotation, inspection);
             inspection.names().add(Kind.SCHEDULE, bean, method, annotation.name());
+            if (schedule != null) {
+                QuartzWeekdays.check(schedule);
+                checkZone(method, schedule, where, problems);
+            }
             if (schedule == null) {
                 inspection.names().markUnscheduled(name);
             }
@@ -114,6 +127,24 @@ final class TaskBinding implements ServiceBinding {
             }
         } catch (IllegalArgumentException e) {
             problems.error(DeploymentErrors.SCHEDULE_TIMES, where, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Refuses the default zone where a crontab on this machine would run the same expression at other times. */
+    private static void checkZone(Method method, Schedule schedule, String where, Problems problems) {
+        ZoneId local = ZoneId.systemDefault();
+        if (!local.normalized().equals(ZoneOffset.UTC)
+                && schedule.toString().startsWith("cron ")
+                && !HOURLY.matcher(schedule.toString()).matches()
+                && ClassFile.find(method.getDeclaringClass()).stream()
+                        .noneMatch(file -> file.explicitElements(Classes.signature(method), ClusterScheduled.class)
+                                .contains("zone"))) {
+            problems.report(
+                    Severity.HAZARD,
+                    DeploymentErrors.SCHEDULE_WITHOUT_ZONE,
+                    where,
+                    "names an hour or a day, but no zone. Add zone = \"" + local + "\" for the local time of this"
+                            + " machine, or zone = \"UTC\" to keep the times of a schedule that runs already");
         }
     }
 

@@ -47,7 +47,6 @@ public final class ScheduleService implements ClusterSchedules {
     private final Map<String, Campaign> campaigns = new ConcurrentHashMap<>();
     private final CallContexts contexts;
     private final Stalls stalls;
-    private final QuartzWeekdays weekdays = new QuartzWeekdays();
     private final Deletions deletions;
     private final ServiceQuery<StoredNames, Listing> listing;
     private final ServiceQuery<String, Stored> single;
@@ -127,6 +126,7 @@ public final class ScheduleService implements ClusterSchedules {
                 scoped(Objects.requireNonNull(task, "task")),
                 new Wakeup(group.host()),
                 new AtomicReference<>());
+        QuartzWeekdays.check(schedule);
         if (!group.fits(new TaskCommand.Redeclare(stored, Long.MAX_VALUE, schedule.toString(), true, Long.MAX_VALUE))) {
             throw new IllegalArgumentException("the name and the times of schedule '" + Names.shown(name, 40)
                     + "' exceed muster.limits.command-size: shorten them, or raise it");
@@ -135,7 +135,6 @@ public final class ScheduleService implements ClusterSchedules {
             throw new IllegalArgumentException(
                     "the schedule '" + name + "' is already registered on this node: use another name");
         }
-        weekdays.check(schedule);
         if (group.onClient()) {
             // The members register the same schedule, and run it.
             return () -> registered.remove(stored, made);

@@ -168,7 +168,12 @@ public final class DeploymentReader {
 
     private MusterConfig.Reading readConfig(Set<String> names) {
         Map<String, String> defaults = LaunchDefaults.current(source);
-        return MusterConfig.read(key -> Optional.ofNullable(value(key)).orElse(defaults.get(key)), names);
+        ListSources lists = new ListSources(source, names);
+        return MusterConfig.read(
+                key -> lists.isReplaced(key)
+                        ? null
+                        : Optional.ofNullable(value(key)).orElse(defaults.get(key)),
+                names.stream().filter(name -> !lists.isReplaced(name)).toList());
     }
 
     /**

@@ -70,7 +70,6 @@ public final class StoredScheduleClient implements StoredSchedules {
     private final WorkflowCatalog catalog;
     private final JobClient jobs;
     private final BiConsumer<StoredStart, String> checkRoom;
-    private final QuartzWeekdays weekdays = new QuartzWeekdays();
 
     record Page(String prefix, String after, int max) {}
 
@@ -212,9 +211,9 @@ public final class StoredScheduleClient implements StoredSchedules {
         return reply == ScheduleCommand.Reply.CREATED;
     }
 
-    private void checkWeekdays(StoredSchedule schedule) {
+    private static void checkWeekdays(StoredSchedule schedule) {
         if (!schedule.cron().isEmpty()) {
-            weekdays.check(Schedule.cron(schedule.cron(), schedule.zone()));
+            QuartzWeekdays.check(Schedule.cron(schedule.cron(), schedule.zone()));
         }
     }
 
