@@ -1,7 +1,7 @@
 package io.muster.config;
 
-import io.muster.spi.ConfigKey;
 import io.muster.ConfigKeys;
+import io.muster.spi.ConfigKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
