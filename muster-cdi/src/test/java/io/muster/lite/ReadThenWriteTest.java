@@ -234,7 +234,7 @@ class ReadThenWriteTest {
         Locks locks;
 
         public void errorInABlock(String key) {
-            synchronized (carts) {
+            synchronized (this) {
                 carts.setCount(key, carts.count(key) + 1);
             }
         }
@@ -267,7 +267,7 @@ class ReadThenWriteTest {
 
         public void releasesItsMonitor(String key) {
             int count;
-            synchronized (carts) {
+            synchronized (this) {
                 count = carts.count(key);
             }
             carts.setCount(key, count);
