@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -16,21 +15,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads list values, written on one line or as the indexed and named keys into which YAML is flattened. */
-public final class ConfigLists {
+final class ConfigLists {
     private static final Pattern ELEMENT = Pattern.compile("(?:\\[(\\d{1,4})]|\\.(\\d{1,4})(?=\\.|$))?(?:\\.(.+))?");
     private static final Set<String> PEER_FIELDS = Set.of("id", "name", "host", "port", "address");
     private static final int ELEMENTS_MAX = 1000;
 
     private ConfigLists() {}
 
-    /** Returns the setting of which a property, such as {@code muster.peers[0]}, is one element. */
-    public static Optional<String> listOf(String name) {
-        return !name.startsWith("muster.") || KeyCatalog.known(name)
-                ? Optional.empty()
-                : KeyCatalog.all().stream()
-                        .filter(key -> element(key, name) != null)
-                        .map(ConfigKey::name)
-                        .findFirst();
+    /** Returns whether a property, such as {@code muster.peers[0]}, is one element of a setting. */
+    static boolean isElement(ConfigKey<?> key, String name) {
+        return element(key, name) != null;
     }
 
     /** Returns whether a setting also accepts a map. For any other, the meaning of a map would be a guess. */

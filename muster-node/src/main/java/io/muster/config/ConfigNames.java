@@ -90,7 +90,7 @@ final class ConfigNames {
             String bare = PROFILE.matcher(name).replaceFirst("");
             if (KeyCatalog.known(bare)
                     || RetiredSettings.contains(bare)
-                    || ConfigLists.listOf(bare).isPresent()
+                    || KeyCatalog.listOf(bare).isPresent()
                     || isKubernetesVariable(name)
                     || COMMAND_LINE.contains(name)
                     || BUILD_PROPERTY.matcher(name).matches()

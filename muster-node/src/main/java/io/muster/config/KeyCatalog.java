@@ -75,6 +75,16 @@ public final class KeyCatalog {
                 && name.matches("muster\\.bean\\.[^.]+\\.[^.]+\\.(consistency|max-staleness|timeout)");
     }
 
+    /** Returns the setting of which a property, such as {@code muster.peers[0]}, is one element. */
+    public static Optional<String> listOf(String name) {
+        return !name.startsWith("muster.") || known(name)
+                ? Optional.empty()
+                : ALL.stream()
+                        .filter(key -> ConfigLists.isElement(key, name))
+                        .map(ConfigKey::name)
+                        .findFirst();
+    }
+
     static void checkModules(ConfigValues values) {
         MODULES.forEach(module -> module.check(values));
     }

@@ -1,6 +1,6 @@
 package io.muster.cdi.extension.validation.declarations;
 
-import io.muster.config.ConfigLists;
+import io.muster.config.KeyCatalog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ final class ListSources {
 
     ListSources(Config config, Collection<String> names) {
         Map<String, Set<String>> parts = new HashMap<>();
-        names.forEach(name -> ConfigLists.listOf(name)
+        names.forEach(name -> KeyCatalog.listOf(name)
                 .ifPresent(list -> parts.computeIfAbsent(list, any -> new HashSet<>(List.of(list, list + "[0]")))
                         .add(name)));
         if (parts.isEmpty()) {
@@ -51,7 +51,7 @@ final class ListSources {
     /** Returns whether a property belongs to a list that a higher source or profile replaces. */
     boolean isReplaced(String name) {
         Predicate<String> has =
-                chosen.isEmpty() ? null : chosen.get(ConfigLists.listOf(name).orElse(name));
+                chosen.isEmpty() ? null : chosen.get(KeyCatalog.listOf(name).orElse(name));
         return has != null && !has.test(name);
     }
 }
