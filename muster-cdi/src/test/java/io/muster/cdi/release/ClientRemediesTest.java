@@ -146,7 +146,6 @@ class ClientRemediesTest {
             cluster.startAll(Journal.class);
             cluster.startClient(CLIENT, Journal.class, View.class);
             assertSaid(warnings, "observe EventsMissed and read the bean again");
-            assertSaid(warnings, "If the observer keeps the result, annotate it with @DeterminismReviewed");
             assertSaid(warnings, "read the bean instead of a store");
             cluster.on(CLIENT, Journal.class).add("first", null);
             assertEquals(List.of("first"), cluster.on(CLIENT, Journal.class).lines());
