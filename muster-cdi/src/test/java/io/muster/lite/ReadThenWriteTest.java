@@ -413,6 +413,38 @@ class ReadThenWriteTest {
     }
 
     @ApplicationScoped
+    public static class Names {
+        @Inject
+        Carts carts;
+
+        public synchronized String clean(String name) {
+            return name.strip();
+        }
+
+        public synchronized int warningCounts(String name) {
+            return carts.count(name);
+        }
+    }
+
+    @ApplicationScoped
+    public static class Guests {
+        private final List<String> all = new ArrayList<>();
+
+        @Inject
+        Names names;
+
+        @Replicated
+        public void add(String name) {
+            all.add(names.clean(name));
+        }
+    }
+
+    @Test
+    void aCallerMayNotHoldALockThatAWriteNeeds() {
+        assertEquals(1, assertNamesHold(Carts.class, Names.class, Guests.class).size());
+    }
+
+    @ApplicationScoped
     public static class Clerk {
         @Inject
         Folders folders;

@@ -194,6 +194,10 @@ class CountLimitsTest {
 
         cluster.sim().runFor(Duration.ofMinutes(2));
         assertTrue(late.tryAcquire());
+        for (int i = 1; i < 1000; i++) {
+            assertTrue(services.locks().rateLimiter("next-" + i, ofUser).tryAcquire());
+        }
+        assertThrows(OverloadedException.class, services.locks().rateLimiter("next-late", ofUser)::tryAcquire);
     }
 
     @Test

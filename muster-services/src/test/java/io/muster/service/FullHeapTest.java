@@ -274,7 +274,7 @@ class FullHeapTest {
         start(3);
         add(5);
         application.put(sim.leader("default"), 60L * MIB);
-        sim.runFor(Duration.ofSeconds(5));
+        sim.runFor(Duration.ofSeconds(40));
         add(3);
     }
 

@@ -42,16 +42,26 @@ class GeneratedRecoveryTest {
 
     @Test
     void aRetiredGroupNeverMeetsItsSuccessor(@TempDir Path directory) throws IOException {
+        retire(directory, RETIREMENTS.toArray());
+    }
+
+    /** Mutants name this test, because all seeds of a deep run exceed their time limit. */
+    @Test
+    void theFirstRetirementsPass(@TempDir Path directory) throws IOException {
+        retire(directory, 0, 1, 2, 3);
+    }
+
+    private void retire(Path directory, long... seeds) throws IOException {
         try (Builds builds = new Builds(directory)) {
-            for (long seed : RETIREMENTS.toArray()) {
+            for (long seed : seeds) {
                 try (RetirementRun run = new RetirementRun(seed, builds.of(Edition.FIRST), this::count)) {
                     report(seed, run::run, run::timeline);
                 }
-                // Mutants name this test, and a seed that fails waits long.
+                // A seed that fails waits long.
                 assertEquals(List.of(), failures);
             }
         }
-        System.out.println(RETIREMENTS.count() + " seeds: " + coverage);
+        System.out.println(seeds.length + " seeds: " + coverage);
     }
 
     @Test
