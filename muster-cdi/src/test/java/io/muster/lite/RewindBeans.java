@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +43,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Beans whose copies stay apart from the running application, and beans whose copies would change it. */
 @SuppressWarnings({"BoxingComparator", "EnumOrdinal", "OptionalOfRedundantMethod"}) // the styles under test
@@ -330,6 +335,66 @@ final class RewindBeans {
         @Write
         public void write() {
             LISTS.getFirst().clear();
+        }
+    }
+
+    @Replicated(group = "reads-constants")
+    public static class ReadsConstants {
+        enum Plan {
+            FREE(price -> 0),
+            PRO(price -> price);
+
+            @SuppressWarnings("ImmutableEnumChecker") // the style under test
+            final IntUnaryOperator fee;
+
+            Plan(IntUnaryOperator fee) {
+                this.fee = fee;
+            }
+        }
+
+        static final Map<Size, Set<Size>> NEXT = Map.of(Size.SMALL, EnumSet.of(Size.LARGE));
+        static final Set<Size> OPEN = EnumSet.of(Size.SMALL);
+        static final Predicate<String> VALID = Pattern.compile("a+").asMatchPredicate();
+
+        long sum;
+
+        @Write
+        public void write(Size size) {
+            boolean allowed = NEXT.get(size).contains(Size.LARGE) && VALID.test("a");
+            sum += Plan.PRO.fee.applyAsInt(1) + Stream.of(size).filter(OPEN::contains).count() + (allowed ? 1 : 0);
+        }
+    }
+
+    @Refused("BindsChange.NAMES")
+    @Replicated(group = "binds-change")
+    public static class BindsChange {
+        static final Set<String> NAMES = new TreeSet<>();
+
+        @Write
+        public void write() {
+            Optional.of("a").ifPresent(NAMES::add);
+        }
+    }
+
+    @Refused("RewindBeans.serial")
+    @Replicated(group = "calls-constant")
+    public static class CallsConstant {
+        static final IntUnaryOperator COUNT = step -> serial += step;
+
+        @Write
+        public void write() {
+            COUNT.applyAsInt(1);
+        }
+    }
+
+    @Refused("CapturesList.ADD")
+    @Replicated(group = "captures-list")
+    public static class CapturesList {
+        static final Consumer<String> ADD = GLOBAL::add;
+
+        @Write
+        public void write() {
+            ADD.accept("a");
         }
     }
 

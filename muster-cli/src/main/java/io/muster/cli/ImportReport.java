@@ -4,12 +4,15 @@ import io.muster.codec.view.LineOutcome;
 import io.muster.json.Json;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Counts the outcomes of an import for each field, collection and entity type. */
 final class ImportReport {
@@ -22,6 +25,10 @@ final class ImportReport {
     private final Set<String> differingLists = new LinkedHashSet<>();
     private final Map<String, Map<?, ?>> endsOfCutLists = new LinkedHashMap<>();
 
+    private final Set<String> changes = new TreeSet<>();
+    private final Map<String, Long> presentElements = new HashMap<>();
+    private final Set<String> restartedLists = new TreeSet<>();
+
     /** The counts of one source. {@code kept} entries differ from the file. */
     public record Row(String target, long added, long replaced, long unchanged, long kept, long expired) {}
 
@@ -30,6 +37,12 @@ final class ImportReport {
         counts.computeIfAbsent(source, unused -> new EnumMap<>(LineOutcome.class))
                 .merge(outcome, 1L, Long::sum);
         boolean element = entry.containsKey("positional");
+        boolean byValue = entry.containsKey("occurrence");
+        if (element && !byValue && outcome == LineOutcome.UNCHANGED) {
+            presentElements.merge(source, positionOf(entry) + 1, Math::max);
+        } else if (element && outcome.writes() && (byValue || positionOf(entry) == 0)) {
+            restartedLists.add(source);
+        }
         if (element && (outcome == LineOutcome.REPLACED || endsOfCutLists.containsKey(source))) {
             endsOfCutLists.put(source, entry);
         }
@@ -46,6 +59,34 @@ final class ImportReport {
                             ? "and more"
                             : source + key.substring(0, Math.min(key.length(), KEY_MAX)));
         }
+    }
+
+    private static long positionOf(Map<?, ?> element) {
+        return element.get("key") instanceof Number position ? position.longValue() : -1;
+    }
+
+    void addChanges(List<String> sentences) {
+        changes.addAll(sentences);
+    }
+
+    /** Returns whether an entry is an element that its list had in its place. */
+    boolean wasPresent(Map<?, ?> entry) {
+        return entry.containsKey("positional")
+                && !entry.containsKey("occurrence")
+                && positionOf(entry) < presentElements.getOrDefault(InputLines.sourceOf(entry), 0L);
+    }
+
+    /** Returns the lists and queues that lack the file's first element, or differ from the file. */
+    Set<String> listsWithoutBeginning() {
+        Set<String> all = new TreeSet<>(restartedLists);
+        differingLists.stream().filter(source -> !source.isEmpty()).forEach(all::add);
+        return all;
+    }
+
+    /** Names the entries and fields that differ from the file, and stay. */
+    List<String> kept() {
+        return Stream.concat(differing.stream(), examples.getOrDefault(LineOutcome.KEPT, List.of()).stream())
+                .toList();
     }
 
     /** Returns whether an entry is an element of a list that differs from the file. */
@@ -90,6 +131,7 @@ final class ImportReport {
 
     void print(Output output, boolean dryRun) {
         output.table(rows(), "target", "added", "replaced", "unchanged", "kept", "expired");
+        changes.forEach(output::note);
         for (LineOutcome outcome : dryRun ? List.of(LineOutcome.ADDED, LineOutcome.REPLACED) : List.<LineOutcome>of()) {
             examples.getOrDefault(outcome, List.of())
                     .forEach(

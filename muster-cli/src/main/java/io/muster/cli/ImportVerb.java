@@ -3,15 +3,19 @@ package io.muster.cli;
 import io.muster.codec.view.LineOutcome;
 import io.muster.json.Json;
 import io.muster.service.internal.operations.Operation;
+import io.muster.service.management.ManagementException;
 import io.muster.service.management.internal.WriteRoutes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,6 +33,16 @@ final class ImportVerb implements Callable<Integer> {
     /** The size of the entries that the check has found to be missing so far. */
     private long plannedBytes;
 
+    private final Set<String> multimaps = new HashSet<>();
+
+    /** The ids of the imports that have broken off, or null if the node does not record them. */
+    private @Nullable List<String> unfinished;
+
+    /** The id under which the node records that this import writes elements, or null. */
+    private @Nullable String begins;
+
+    private boolean resumes;
+
     @Parameters(paramLabel = "FILE", description = "From export or rewind; - for standard input.")
     Path file = Path.of("-");
 
@@ -37,6 +51,15 @@ final class ImportVerb implements Callable<Integer> {
 
     @Option(names = "--dry-run", description = "Shows what would change, and writes nothing.")
     boolean dryRun;
+
+    @Option(
+            names = "--migration",
+            paramLabel = "BEAN=NUMBER",
+            description = "The migration that the lines of a bean follow, if they name none.")
+    Map<String, Integer> migrations = new HashMap<>();
+
+    @Option(names = "--refill", description = "Adds the elements that an interrupted import may have added before.")
+    boolean refill;
 
     ImportVerb(CommonOptions cli) {
         this.cli = cli;
@@ -61,9 +84,25 @@ final class ImportVerb implements Callable<Integer> {
 
     private int run(InputLines lines) throws IOException, InterruptedException {
         ImportReport planned = plan(lines);
+        if (lines.isWhole() && !dryRun && !planned.kept().isEmpty()) {
+            throw new IllegalStateException("nothing was written, because " + planned.kept() + " would keep another"
+                    + " value, and so only a part of the write would be undone. "
+                    + (overwrite ? "Correct that by hand" : "Pass --overwrite")
+                    + ", or delete those lines");
+        }
+        String id = unfinished == null ? null : lines.elementsId();
+        resumes = id != null && Objects.requireNonNull(unfinished).contains(id) && !refill;
+        if (resumes) {
+            // A consumer may have begun during the first comparison, so the beginnings count as of the second.
+            requireUnconsumed(planned, plan(lines));
+        }
+        begins = dryRun ? null : id;
         ImportReport report = planned;
         if (planned.hasDifferingLists() || (!dryRun && planned.written() > 0)) {
             report = repeat(lines, planned);
+        }
+        if (begins != null && (resumes || planned.written() > 0)) {
+            end(begins);
         }
         report.print(cli.output, dryRun);
         return report.hasDifferingFields() ? MusterCli.FAILED : 0;
@@ -75,14 +114,51 @@ final class ImportVerb implements Callable<Integer> {
         }
         ImportReport none = new ImportReport();
         ImportReport planned = new ImportReport();
-        lines.forEach(
-                cli.output.share("checking"),
-                (number, body) -> plannedBytes += send(number, body, true, none, planned));
+        RepeatedEntries repeated = new RepeatedEntries();
+        lines.forEach(cli.output.share("checking"), (number, body) -> {
+            Map<?, ?> entries = entriesOf(body);
+            plannedBytes += send(number, entries, true, none, planned);
+            entries.values().forEach(entry -> repeated.add((Map<?, ?>) entry));
+        });
         plannedBytes = 0;
+        // A node of the previous version does not tell which collections are multimaps.
+        if (unfinished != null) {
+            repeated.check(lines, multimaps);
+        }
         if (!lines.isFramed() || lines.lacksEntries()) {
             checkShortened(lines, planned);
         }
         return planned;
+    }
+
+    static Map<?, ?> entriesOf(String body) {
+        return Json.as(Json.parseExactly(body), Map.class);
+    }
+
+    /** Refuses to continue a list or queue unless it still has all that the interrupted import has added. */
+    private static void requireUnconsumed(ImportReport first, ImportReport second) {
+        Set<String> doubtful = first.listsWithoutBeginning();
+        doubtful.addAll(second.listsWithoutBeginning());
+        if (!doubtful.isEmpty()) {
+            throw new IllegalStateException("nothing was written, because an import of this file has broken off, and"
+                    + " the application may have consumed elements of " + doubtful + " since. Delete their lines from"
+                    + " the file. If it has consumed none, pass --refill");
+        }
+    }
+
+    private void end(String id) throws InterruptedException {
+        try {
+            writes.sendPart(cli, request("ends", id), WriteRoutes.Imported.class, 0, "{}", false);
+        } catch (ManagementException e) {
+            cli.output.note("the import is complete, but the node has not recorded that: " + e.getMessage());
+        }
+    }
+
+    private Operation.Call request(Object... more) {
+        Operation.Call call = Operation.IMPORT.with(overwrite);
+        List<@Nullable Object> arguments = new ArrayList<>(call.arguments());
+        arguments.addAll(List.of(more));
+        return new Operation.Call(call.operation(), arguments);
     }
 
     /** Refuses or names the lists that would become shorter, because their last lines may have been deleted. */
@@ -92,7 +168,7 @@ final class ImportVerb implements Callable<Integer> {
             Map<Object, Object> next = new LinkedHashMap<>(last);
             next.put("key", Long.parseLong(String.valueOf(last.get("key"))) + 1);
             ImportReport probe = new ImportReport();
-            send(1, Json.write(Map.of("1", next)), true, new ImportReport(), probe);
+            send(1, Map.of("1", next), true, new ImportReport(), probe);
             String list = InputLines.sourceOf(last);
             if (!probe.hasAdded() && lines.lacksEntries()) {
                 throw new IllegalArgumentException("lines were deleted from the export, so it may have only some"
@@ -111,48 +187,54 @@ final class ImportVerb implements Callable<Integer> {
         try {
             lines.forEach(
                     cli.output.share(dryRun ? "comparing" : "writing"),
-                    (number, body) -> send(number, body, dryRun, planned, report));
+                    (number, body) -> send(number, entriesOf(body), dryRun, planned, report));
             return report;
         } catch (RuntimeException e) {
             report.print(cli.output, dryRun);
             cli.output.note("muster: the import has broken off after it has written " + report.written() + " of "
-                    + planned.written() + " entries, and perhaps those of one more request. Repeat it for the rest");
+                    + planned.written() + " entries, and perhaps those of one more request. Repeat it for the rest"
+                    + (begins == null ? "" : ". If elements of a list or queue are consumed meanwhile, delete their lines"));
             throw e;
         }
     }
 
     /** Returns the size of the added entries. */
-    private long send(int number, String body, boolean onlyCompares, ImportReport planned, ImportReport report)
+    private long send(int number, Map<?, ?> all, boolean onlyCompares, ImportReport planned, ImportReport report)
             throws InterruptedException {
         Map<Object, Object> entries = new LinkedHashMap<>();
-        Map<?, ?> all = Json.as(Json.parseExactly(body), Map.class);
         all.forEach((line, entry) -> {
             if (entry instanceof Map<?, ?> element && planned.isOfDifferingList(element)) {
                 report.add(element, LineOutcome.KEPT);
+            } else if (resumes && entry instanceof Map<?, ?> element && planned.wasPresent(element)) {
+                report.add(element, LineOutcome.UNCHANGED);
             } else {
-                entries.put(line, entry);
+                entries.put(line, withMigration(entry));
             }
         });
-        Operation.Call call = Operation.IMPORT.with(overwrite);
-        if (plannedBytes > 0) {
-            // A node of the previous version reports no size, and would refuse this parameter.
-            List<@Nullable Object> arguments = new ArrayList<>(call.arguments());
-            arguments.add("planned");
-            arguments.add(plannedBytes);
-            call = new Operation.Call(call.operation(), arguments);
+        // A node of the previous version reports neither sizes nor facts, and would refuse these parameters.
+        Operation.Call call = plannedBytes > 0 ? request("planned", plannedBytes) : begins == null ? request() : request("begins", begins);
+        WriteRoutes.Imported result =
+                writes.sendPart(cli, call, WriteRoutes.Imported.class, number, Json.write(entries), onlyCompares);
+        WriteRoutes.ImportFacts facts = result.facts();
+        if (facts != null) {
+            report.addChanges(facts.changes());
+            multimaps.addAll(facts.multimaps());
+            unfinished = facts.unfinished();
         }
-        WriteRoutes.Imported result = writes.sendPart(
-                cli,
-                call,
-                WriteRoutes.Imported.class,
-                number,
-                entries.size() == all.size() ? body : Json.write(entries),
-                onlyCompares);
         Iterator<LineOutcome> outcomes = LineOutcome.parse(result.outcomes()).iterator();
         entries.values().forEach(entry -> report.add((Map<?, ?>) entry, outcomes.next()));
         if (result.failure() != null) {
             throw new IllegalStateException(result.failure());
         }
         return Objects.requireNonNullElse(result.bytes(), 0L);
+    }
+
+    private Object withMigration(Object entry) {
+        if (!(entry instanceof Map<?, ?> given) || !migrations.containsKey(String.valueOf(given.get("bean")))) {
+            return entry;
+        }
+        Map<Object, @Nullable Object> stated = new LinkedHashMap<>(given);
+        stated.putIfAbsent("migration", migrations.get(String.valueOf(given.get("bean"))));
+        return stated;
     }
 }

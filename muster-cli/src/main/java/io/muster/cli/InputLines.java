@@ -45,6 +45,8 @@ final class InputLines implements Closeable {
     private boolean unfinished;
     private boolean selection;
     private boolean framed;
+    private boolean whole;
+    private long elementsHash;
     private long deleted;
     private @Nullable String incompleteList;
     private long number;
@@ -142,7 +144,7 @@ final class InputLines implements Closeable {
         Object entry = tree;
         if (tree instanceof Map<?, ?> given) {
             if (given.size() == 1 && Stream.of("export", "end", "error").anyMatch(given::containsKey)) {
-                onFrame(given);
+                onFrame(line, given);
                 return;
             }
             deleted--;
@@ -172,11 +174,16 @@ final class InputLines implements Closeable {
         bytes += size;
     }
 
-    private void onFrame(Map<?, ?> line) {
+    private void onFrame(long at, Map<?, ?> line) {
+        if (unfinished && line.containsKey("export")) {
+            throw new IllegalArgumentException("line " + at + ": the export before this line lacks its last line."
+                    + " Repeat that export, or remove its first line too");
+        }
         unfinished = !line.containsKey("end");
         if (line.get("export") instanceof Map<?, ?> head) {
             // A rewind that selects lines cannot tell their number in advance.
             selection = !head.containsKey("entries");
+            whole |= head.containsKey("whole");
             if (head.get("entries") instanceof Long entries) {
                 framed = true;
                 deleted += entries;
@@ -202,6 +209,7 @@ final class InputLines implements Closeable {
             }
             Position next = new Position(key, key == 0 ? 0 : last.index + 1);
             positions.put(sourceOf(entry), next);
+            elementsHash = RepeatedEntries.hash(elementsHash + sourceOf(entry) + Json.write(given.get("value")));
             if (!given.containsKey("occurrence")) {
                 entry.put("key", next.index);
                 incompleteList = selection || next.index != key ? sourceOf(entry) : incompleteList;
@@ -236,6 +244,17 @@ final class InputLines implements Closeable {
     /** Returns whether the file is an export that states its number of entries. */
     boolean isFramed() {
         return framed;
+    }
+
+    /** Returns whether the file undoes writes, and so must be imported whole. */
+    boolean isWhole() {
+        return whole;
+    }
+
+    /** Returns a hash of the elements of all lists and queues, or null if the file has none. */
+    @Nullable
+    String elementsId() {
+        return positions.isEmpty() ? null : Long.toHexString(elementsHash);
     }
 
     /** Returns whether the file has fewer entries than it states. */

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -39,6 +40,18 @@ record LostEntries(Map<UUID, Long> before, Map<UUID, Long> after, Map<UUID, Long
         }
     }
 
+    /** Names the first entries of the second export that the first lacks, and that are still there. */
+    List<String> added(Path second, int limit) throws IOException {
+        try (Stream<String> all = Files.lines(second)) {
+            return all.filter(RewindVerb::isEntry)
+                    .<Map<?, ?>>map(RewindVerb::parse)
+                    .filter(line -> !before.containsKey(identity(line)) && now.containsKey(identity(line)))
+                    .limit(limit)
+                    .map(LostEntries::nameOf)
+                    .toList();
+        }
+    }
+
     /** Judges a line of the first export. Call it once for each, because it counts elements down. */
     Fate next(Map<?, ?> line) {
         UUID id = identity(line);
@@ -49,7 +62,7 @@ record LostEntries(Map<UUID, Long> before, Map<UUID, Long> after, Map<UUID, Long
             }
             return ordinal < now.getOrDefault(id, 0L) ? Fate.WRITTEN_SINCE : Fate.LOST;
         }
-        if (Objects.equals(before.get(id), after.get(id))) {
+        if (Objects.equals(before.get(id), after.get(id)) || Objects.equals(before.get(id), now.get(id))) {
             return Fate.UNCHANGED;
         }
         return Objects.equals(after.get(id), now.get(id)) ? Fate.LOST : Fate.WRITTEN_SINCE;
@@ -80,7 +93,7 @@ record LostEntries(Map<UUID, Long> before, Map<UUID, Long> after, Map<UUID, Long
     }
 
     /** Leaves out the marks that depend on the state around the entry. */
-    private static long contentOf(Map<?, ?> line) {
+    static long contentOf(Map<?, ?> line) {
         return hash(Json.write(Stream.of("key", "value", "priority", "expiresAt", "types")
                         .map(line::get)
                         .toList()))

@@ -1,8 +1,11 @@
 package io.muster.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +134,32 @@ class HistoryVerbsTest {
             assertFails(cluster, MusterCli.FAILED, rewind, "with --unmasked");
             assertTrue(cluster.muster((rewind + " --unmasked").split(" ", -1)).contains("right"));
             map.remove("ada");
-            assertFails(cluster, 0, rewind + " --unmasked", "written since: [\"accounts\",\"ada\"]");
+            assertFails(cluster, MusterCli.FAILED, rewind + " --unmasked", "written since: [\"accounts\",\"ada\"]");
+        }
+    }
+
+    @Test
+    void aWriteIsRestoredWholeOrNotAtAll() throws IOException {
+        try (TestCluster cluster = new TestCluster(directory, "n1")) {
+            var unused = DataVerbsTest.start(cluster);
+            Map<String, String> map = cluster.on("n1").services.collections().map("seats", String.class, String.class);
+            map.putAll(Map.of("a", "ann", "b", "bo"));
+            map.putAll(Map.of("a", "wrong", "b", "wrong", "c", "new"));
+            Path file = directory.resolve("lost.jsonl");
+            String rewind = "rewind seats --force --lost " + lastIndex(cluster, "seats") + " --to " + file;
+
+            assertFails(cluster, MusterCli.FAILED, rewind + " --key a", "another key: [\"seats\",\"b\"]");
+            assertFails(cluster, 0, rewind, "not removed by an import: [\"seats\",\"c\"]");
+            map.remove("a");
+            assertFails(cluster, MusterCli.FAILED, "import " + file, "Pass --overwrite");
+            assertFalse(map.containsKey("a"));
+
+            Files.delete(file);
+            assertFails(cluster, MusterCli.FAILED, rewind, "written since: [\"seats\",\"a\"]");
+            assertFalse(Files.exists(file));
+            assertFails(cluster, 0, rewind + " --partial", "written since");
+            cluster.muster("import", "--overwrite", file.toString());
+            assertEquals(Map.of("b", "bo", "c", "new"), Map.copyOf(map));
         }
     }
 }

@@ -270,6 +270,69 @@ class ImportVerbTest {
     }
 
     @Test
+    void joinedFilesMustAgreeAndBeComplete() throws IOException {
+        Map<String, String> map = collections.map("map", String.class, String.class);
+        map.put("a", "1");
+        String first = cluster.muster("collections", "export", "map");
+        map.put("a", "2");
+        String second = cluster.muster("collections", "export", "map");
+        map.clear();
+
+        String said = cluster.muster(MusterCli.USAGE, "import", file(first + second)).err();
+        assertTrue(said.contains("line 5: line 2 gives [\"map\",\"a\"] another value"), said);
+        said = cluster.muster(MusterCli.USAGE, "import", file(first.replaceAll("\\{\"end.*\n", "") + first))
+                .err();
+        assertTrue(said.contains("line 3: the export before this line lacks its last line"), said);
+        assertEquals(Map.of(), Map.copyOf(map));
+        cluster.muster("import", file(first + first));
+        assertEquals(Map.of("a", "1"), Map.copyOf(map));
+    }
+
+    @Test
+    void anInterruptedImportRefillsNoQueue() throws IOException {
+        cluster.deploy(
+                "n1",
+                new Customers(),
+                "muster.release",
+                "off",
+                TestNode.COLLECTIONS,
+                "",
+                "muster.management.allow-writes",
+                "true",
+                "muster.collections.max-bytes",
+                "1MiB");
+        cluster.awaitReady();
+        var queue = cluster.on("n1").services.collections().queue("mail", String.class);
+        String file = file(IntStream.range(0, 300)
+                .mapToObj(i -> Json.write(
+                        Map.of("collection", "mail", "positional", true, "key", i, "value", i + "x".repeat(10_000))))
+                .collect(Collectors.joining("\n")));
+        cluster.muster(MusterCli.FAILED, "import", file);
+        int arrived = queue.size();
+        assertTrue(arrived > 0);
+        assertFalse(cluster.muster(MusterCli.FAILED, "import", file).err().contains("--refill"));
+        while (queue.size() > 0) {
+            queue.poll(Duration.ofMinutes(1)).orElseThrow().acknowledge();
+        }
+
+        assertTrue(cluster.muster(MusterCli.FAILED, "import", file).err().contains("may have consumed"));
+        assertEquals(0, queue.size());
+        cluster.muster(MusterCli.FAILED, "import", "--refill", file);
+        assertEquals(arrived, queue.size());
+    }
+
+    @Test
+    void aFinishedImportOfAQueueCanBeRepeatedOnPurpose() throws IOException {
+        var queue = collections.queue("mail", String.class);
+        String file = file("{\"collection\":\"mail\",\"positional\":true,\"key\":0,\"value\":\"a\"}");
+        for (int run = 0; run < 2; run++) {
+            cluster.muster("import", file);
+            queue.poll(Duration.ofMinutes(1)).orElseThrow().acknowledge();
+        }
+        assertEquals(0, queue.size());
+    }
+
+    @Test
     void aListIsNotShortenedInSilenceForDeletedLines() throws IOException {
         List<String> list = collections.list("list", String.class);
         list.addAll(List.of("a", "b", "c"));

@@ -3,6 +3,7 @@ package io.muster.apply;
 import io.muster.codec.state.Precopy;
 import io.muster.raft.Payload;
 import io.muster.release.ChunkBuffer;
+import io.muster.release.Preparation;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
@@ -77,12 +78,12 @@ final class IncomingState {
         precopy = null;
     }
 
-    void loadPrecopy() {
+    void loadPrecopy(Preparation preparation) {
         // If the sending replica has no precopy, it sends a single byte, and the whole state later.
         boolean empty = precopyChunks.size() == 1 && precopyChunks.getFirst().size() == 1;
         precopy = empty
                 ? new StateTakeover.LoadedPrecopy(Precopy.Action::run, List.of())
-                : takeover(List.of()).loadPrecopy(ChunkBuffer.read(precopyChunks, onProgress));
+                : takeover(List.of()).loadPrecopy(ChunkBuffer.read(precopyChunks, onProgress), preparation.keepsFields());
         precopyFailed |= precopy == null;
     }
 
@@ -95,8 +96,9 @@ final class IncomingState {
                     state, new Trial(pending.seal(), null, List.of(), 0, Trial.Pause.UNKNOWN));
             return;
         }
-        if (ledger.preparation() != null && precopy == null) {
-            loadPrecopy();
+        Preparation preparation = ledger.preparation();
+        if (preparation != null && precopy == null) {
+            loadPrecopy(preparation);
         }
         loaded = takeover(ledger.stage() == SwitchStage.HAS_BOTH ? firstState : List.of())
                 .load(baseReader(), pending, precopy, purpose);

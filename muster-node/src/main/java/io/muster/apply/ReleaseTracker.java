@@ -267,7 +267,7 @@ public final class ReleaseTracker {
         incoming.add(chunk, pending);
         SwitchStage stage = ledger.stage();
         if (stage == SwitchStage.PREPARED) {
-            incoming.loadPrecopy();
+            incoming.loadPrecopy(Objects.requireNonNull(ledger.preparation()));
             prepared = chunk.seal();
         } else if (stage == SwitchStage.HAS_BOTH || (stage == SwitchStage.HAS_BASE && !needsFirstState())) {
             loadBase(Objects.requireNonNull(pending));

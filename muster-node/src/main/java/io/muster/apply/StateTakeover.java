@@ -1,5 +1,6 @@
 package io.muster.apply;
 
+import io.muster.codec.shape.KeptMembers;
 import io.muster.codec.state.Precopy;
 import io.muster.raft.Payload;
 import io.muster.release.ApplicationCode;
@@ -60,9 +61,10 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
      * also fails if a constructor uses {@code Replayable}, because the nodes agree on its values only at the seal.
      */
     @Nullable
-    LoadedPrecopy loadPrecopy(InputStream in) {
+    LoadedPrecopy loadPrecopy(InputStream in, boolean keepsFields) {
         ProbeScope scope = new ProbeScope();
         ReplayScope outer = ReplayScope.swap(scope);
+        boolean kept = KeptMembers.keepOnThisThread(keepsFields);
         try {
             Precopy.Loaded[] loaded = new Precopy.Loaded[1];
             List<String> losses =
@@ -71,6 +73,7 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
             return null;
         } finally {
+            KeptMembers.keepOnThisThread(kept);
             ReplayScope.swap(outer);
         }
     }
@@ -125,6 +128,7 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         Precopy.Loaded loaded = precopy == null ? Precopy.Action::run : precopy.loaded;
         // The scope covers the load too, because the initializer of a new field may draw a value.
         ReplayScope outer = ReplayScope.swap(context);
+        boolean kept = KeptMembers.keepOnThisThread(pending != null && pending.keepsFields());
         try {
             target.loadSessions(reader);
             Cost keys = loadKeys(target, reader);
@@ -136,6 +140,11 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
                                 loadNanos[0] = release.nanoTime() - began;
                             },
                             context));
+            // Without an active release, the state is that of the same constructors on another node.
+            if ((purpose == Purpose.TRIAL || (pending != null && context != null))
+                    && target.releases().ledger().active() != 0) {
+                losses.addAll(release.code().lostSizes());
+            }
             long nanos = release.nanoTime() - began;
             Trial.Pause pause = purpose == Purpose.TRIAL
                     ? predict(
@@ -149,6 +158,7 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
             return failed(index, e, release.nanoTime() - began);
         } finally {
+            KeptMembers.keepOnThisThread(kept);
             ReplayScope.swap(outer);
         }
     }

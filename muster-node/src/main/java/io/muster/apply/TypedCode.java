@@ -139,6 +139,11 @@ record TypedCode(
     }
 
     @Override
+    public List<String> lostSizes() {
+        return state instanceof MachineState.ByFields saved ? saved.state().lostSizes() : List.of();
+    }
+
+    @Override
     public @Nullable Precopy precopy() {
         return Precopy.of(fields());
     }

@@ -6,6 +6,7 @@ import io.muster.bytecode.NormalizedClass.Part;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.HashMap;
@@ -115,12 +116,7 @@ public final class InputNames {
         }
         List<String> all = Stream.concat(found.config.names.stream(), found.prefixes.stream())
                 .toList();
-        // A runtime may collect a container from properties that the release lacks, such as name[0] or name.key.
-        boolean container = Declarations.classes(declared)
-                .anyMatch(each -> Map.class.isAssignableFrom(each) || Collection.class.isAssignableFrom(each));
-        return !container
-                && !declared.getTypeName().contains("[")
-                && !all.isEmpty()
+        return !all.isEmpty()
                 && all.stream()
                         .noneMatch(name -> isOfMuster(name)
                                 || local.stream()
@@ -229,16 +225,34 @@ public final class InputNames {
     /** Adds the properties that the container injects into a field or parameter. */
     void addInjected(AnnotatedElement point) {
         Optional<String> name = Declarations.attribute(point, "ConfigProperty", "name");
-        name.filter(text -> !text.isEmpty()).ifPresent(config.names::add);
+        Consumer<String> add = isContainer(point) ? this::addWithElements : config.names::add;
+        name.filter(text -> !text.isEmpty()).ifPresent(add);
         prefix(point, "ConfigProperties").ifPresent(this::addPrefix);
         if (point instanceof Field field) {
             Class<?> owner = field.getDeclaringClass();
             name.filter(String::isEmpty)
-                    .ifPresent(none -> config.names.add(owner.getCanonicalName() + "." + field.getName()));
+                    .ifPresent(none -> add.accept(owner.getCanonicalName() + "." + field.getName()));
             prefix(owner, "ConfigProperties")
-                    .ifPresent(prefix -> config.names.add(
+                    .ifPresent(prefix -> add.accept(
                             prefix + name.filter(text -> !text.isEmpty()).orElse(field.getName())));
         }
+    }
+
+    private static boolean isContainer(AnnotatedElement point) {
+        Type declared = point instanceof Field field
+                ? field.getGenericType()
+                : point instanceof Parameter parameter ? parameter.getParameterizedType() : Object.class;
+        return declared.getTypeName().contains("[")
+                || Declarations.classes(declared)
+                        .anyMatch(each -> Map.class.isAssignableFrom(each) || Collection.class.isAssignableFrom(each));
+    }
+
+    /** A runtime may collect a container from {@code name[0]}, {@code name.key} or their environment variables. */
+    private void addWithElements(String name) {
+        config.names.add(name);
+        addPrefix(name + "[");
+        addPrefix(name + ".");
+        addPrefix(name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", ".") + ".");
     }
 
     /** Adds the properties behind a method of an interface, if SmallRye maps the interface to the configuration. */

@@ -48,6 +48,9 @@ public final class StoredTypes {
     /** The derived JSON properties. They are not encoded, so a decoded description has none. */
     private final Set<String> derived;
 
+    /** The constants of the enums that are keys of a map. They are not encoded either. */
+    private final Set<String> keyConstants;
+
     /** The names that each class gives up, by its position. They are not encoded either. */
     private final Map<Integer, Set<String>> dropped;
 
@@ -55,7 +58,9 @@ public final class StoredTypes {
             List<StoredType> types,
             SortedMap<String, List<Integer>> places,
             Set<String> derived,
+            Set<String> keyConstants,
             Map<Integer, Set<String>> dropped) {
+        this.keyConstants = Set.copyOf(keyConstants);
         this.dropped = Map.copyOf(dropped);
         this.derived = Set.copyOf(derived);
         this.types = List.copyOf(types);
@@ -73,7 +78,7 @@ public final class StoredTypes {
         places.forEach((place, codecs) -> positions.put(
                 place,
                 codecs.stream().map(codec -> builder.visit(codec.shape())).toList()));
-        return new StoredTypes(builder.types, positions, builder.derived, builder.dropped);
+        return new StoredTypes(builder.types, positions, builder.derived, builder.keyConstants, builder.dropped);
     }
 
     /**
@@ -127,6 +132,11 @@ public final class StoredTypes {
     /** Returns the JSON properties that these types write but do not read, such as {@code Order.total}. */
     public Set<String> derivedProperties() {
         return derived;
+    }
+
+    /** Returns the constants of the enums that are keys of a map, such as {@code Status.OPEN}. */
+    public Set<String> keyConstants() {
+        return keyConstants;
     }
 
     /** Returns the encoded description. Equal builds give equal bytes. */
@@ -186,7 +196,7 @@ public final class StoredTypes {
             places.put(in.string(), readPositions(in, count));
         }
         in.finish();
-        return new StoredTypes(types, places, Set.of(), Map.of());
+        return new StoredTypes(types, places, Set.of(), Set.of(), Map.of());
     }
 
     private static List<Integer> readPositions(Unpacker in, int types) {
@@ -203,6 +213,7 @@ public final class StoredTypes {
         private final IdentityHashMap<Shape<?>, Integer> classes = new IdentityHashMap<>();
         private final Map<StoredType, Integer> others = new HashMap<>();
         private final Set<String> derived = new HashSet<>();
+        private final Set<String> keyConstants = new HashSet<>();
         private final Map<Integer, Set<String>> dropped = new HashMap<>();
 
         int visit(Shape<?> shape) {
@@ -227,7 +238,13 @@ public final class StoredTypes {
                                     : StoredType.Kind.LIST,
                             collection.declared().getSimpleName(),
                             collection.inner());
-                case MapShape map -> add(StoredType.Kind.MAP, map.declared().getSimpleName(), map.key(), map.inner());
+                case MapShape map -> {
+                    Shape<?> key = map.key();
+                    if (key instanceof EnumShape<?> keys) {
+                        keys.acceptedNames().forEach(name -> keyConstants.add(keys.type().getSimpleName() + "." + name));
+                    }
+                    yield add(StoredType.Kind.MAP, map.declared().getSimpleName(), key, map.inner());
+                }
                 case Scalar<?> scalar -> add(StoredType.Kind.SCALAR, Scalars.nameOf(scalar));
                 case JsonLikeShape any -> add(StoredType.Kind.JSON, "Object");
                 case JsonShape json -> {

@@ -53,8 +53,8 @@ public final class ClusterKeys {
     public static final ConfigKey<List<MusterConfig.Peer>> PEERS = KEYS.peers("muster.peers")
             .component(config -> config.peers().list())
             .computedDefault("none: a single node")
-            .describe("Initial voters, including this node: `n1=h1:9993,n2=h2:9993`, or bare `host:port`. Once the"
-                    + " cluster exists, only the addresses are used.");
+            .describe("All nodes, including this one: `n1=h1:9993,n2=h2:9993`, or bare `host:port`. A node without"
+                    + " data joins their cluster, or forms one when all have answered.");
 
     public static final ConfigKey<Optional<String>> DISCOVERY_DNS = KEYS.text("muster.discovery.dns")
             .component(config -> Optional.ofNullable(config.peers().discoveryDns()))
@@ -104,8 +104,8 @@ public final class ClusterKeys {
     public static final ConfigKey<Boolean> BOOTSTRAP_JOIN = KEYS.choice("muster.bootstrap.join", "auto", "true")
             .component(config -> config.membership().join())
             .byDefault("auto")
-            .describe("`true`: join the cluster of `muster.peers` and never form one. `auto`: form the configured"
-                    + " cluster, but join if nodes found by bare addresses or discovery already have one.");
+            .describe("`true`: join the cluster of `muster.peers` and never form one. `auto`: join if a peer has a"
+                    + " cluster, and otherwise form one.");
 
     public static final ConfigKey<String> ROLE = KEYS.choice("muster.role", "voter", "learner", "witness", "client")
             .component(config -> config.client() ? "client" : role(config.membership()))

@@ -4,6 +4,7 @@ import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.Preset;
 import io.muster.codes.ConfigCodes;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,11 +61,12 @@ public final class ClusterName {
     }
 
     /**
-     * Checks a node that is about to create an empty cluster.
+     * Checks a node that is about to create an empty cluster. Marks its data directory for {@link #checkDatabase} if
+     * the cluster has no name, because a database may be set after the start.
      *
      * @throws DeploymentRejectedException if it needs a name
      */
-    public static void checkNew(MusterConfig config) {
+    public static void onNewCluster(MusterConfig config) {
         if (!isMissing(config)) {
             return;
         }
@@ -81,6 +83,15 @@ public final class ClusterName {
         }
         if (keys.containsKey("muster.temporal.target") && !keys.containsKey("muster.temporal.task-queue")) {
             throw refusal(key, "Temporal", "run each other's tasks");
+        }
+        Path directory = config.storage().dataDirectory();
+        try {
+            if (directory != null) {
+                Files.write(directory.resolve(UNNAMED), new byte[0]);
+            }
+        } catch (IOException e) {
+            // Opening the storage reports an unusable directory.
+            System.getLogger("io.muster").log(System.Logger.Level.DEBUG, "cannot mark " + directory, e);
         }
     }
 

@@ -22,7 +22,7 @@ enum OptionalModule {
             alerts.webhook-url alerts.webhook-token alerts.events alerts.attempts=10 backup.target-timeout=1h
             backup.cron backup.directory backup.keep=7 locks.release-at-close=false
             lease.ttl collections.max-bytes=128MiB
-            topics.max-bytes=128MiB scheduling.after-recovery=skip workflow.verify=false workflow.store=heap
+            topics.max-bytes=128MiB scheduling.after-recovery=skip workflow.store=heap
             workflow.store-max-bytes workflow.when-full=evict workflow.max-activities=256 workflow.burst-activities=8
             workflow.engine=muster temporal.target shards=12
             shard.max-bytes=32MiB shard.weight=1 shard.rebalance-delay=10s shard.rebalance-interval=1s

@@ -28,7 +28,11 @@ final class RetiredSettings {
                     "muster.idempotency.second-write",
                     "error",
                     "Give a second write in the block of a key its own key, or call it inside"
-                            + " CallOptions.withoutKey()"));
+                            + " CallOptions.withoutKey()"),
+            new Setting(
+                    "muster.workflow.verify",
+                    "true",
+                    "Fix or terminate the executions that Workflows.verify() reports"));
 
     private RetiredSettings() {}
 

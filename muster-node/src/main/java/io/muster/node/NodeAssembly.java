@@ -52,10 +52,8 @@ import io.muster.transport.HandshakePolicy;
 import io.muster.transport.Transport;
 import io.muster.wire.ClusterId;
 import io.muster.wire.HandshakeInfo;
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -210,24 +208,17 @@ public final class NodeAssembly {
                     peers -> new RestoreFormation(restored, backup, peers, policy, network.discovery(peers), random));
         }
         ClusterId cluster = backup == null ? found : NodeStorage.cluster(config, environment, storageProvider);
-        boolean allNamed = !BootstrapHandshake.joins(config) && InitialVoters.allNamed(config);
-        Collection<ClusterId> others = allNamed && !cluster.known() ? survey().values() : List.of();
-        if (!cluster.known() && (!allNamed || others.contains(ClusterId.UNKNOWN))) {
+        if (!cluster.known() && !formsWithoutAsking()) {
             requirePeerToJoin();
             BootstrapHandshake policy = new BootstrapHandshake(!BootstrapHandshake.joins(config), environment);
             return waiting(
                     policy, transport -> new ClusterFormation(config, transport, policy, network.discovery(transport)));
         }
-        if (!cluster.known() && others.isEmpty() && !environment.isSimulated()) {
-            ClusterName.checkNew(config);
-            markIfUnnamed();
+        if (!cluster.known() && !environment.isSimulated()) {
+            ClusterName.onNewCluster(config);
         }
-        NodeStorage.Origin origin = others.stream()
-                .filter(restored::matches)
-                .findFirst()
-                .map(NodeStorage.Origin::joining)
-                .orElse(NodeStorage.Origin.bootstrapping(
-                        restored.voters(), config.node().clusterName()));
+        NodeStorage.Origin origin = NodeStorage.Origin.bootstrapping(
+                restored.voters(), config.node().clusterName());
         try {
             return form(origin.beside(establishedGroups(found)), node -> {});
         } catch (StorageException damage) {
@@ -236,23 +227,20 @@ public final class NodeAssembly {
                 throw damage;
             }
             return waiting(
-                    new BootstrapHandshake(false, environment),
+                    BootstrapHandshake.damaged(environment),
                     transport ->
                             new AutoRepair(config, damage, data, cluster, transport, network.discovery(transport)));
         }
     }
 
-    /** Leaves the mark for {@link ClusterName#checkDatabase}, because a database may be set after the start. */
-    private void markIfUnnamed() {
-        Path directory = config.storage().dataDirectory();
-        if (directory != null && ClusterName.isMissing(config)) {
-            try {
-                Files.write(directory.resolve(ClusterName.UNNAMED), new byte[0]);
-            } catch (IOException e) {
-                // Opening the storage reports an unusable directory.
-                LOG.log(Level.DEBUG, "cannot mark " + directory, e);
-            }
-        }
+    /**
+     * Returns whether this node lists no other. The nodes of a simulation do not ask either, because the simulator
+     * creates all of them together.
+     */
+    private boolean formsWithoutAsking() {
+        return !BootstrapHandshake.joins(config)
+                && InitialVoters.allNamed(config)
+                && (InitialVoters.named(config).ids().size() == 1 || environment.isSimulated());
     }
 
     /** Starts a client, which learns its cluster from the first member that it reaches. Its calls wait for that. */

@@ -242,8 +242,8 @@ final class NodeNetwork {
     }
 
     /**
-     * Logs a warning if the node ids in {@code muster.peers} differ from the actual members of the cluster. The setting
-     * only supplies addresses, so editing it does not add or remove members.
+     * Logs a warning if the node ids in {@code muster.peers} differ from the actual members of the cluster. Editing
+     * the setting removes no member, and adds one only when that node starts.
      */
     void warnAboutPeers(List<String> memberIds) {
         TreeSet<String> named = new TreeSet<>();
@@ -265,7 +265,7 @@ final class NodeNetwork {
                             Level.WARNING,
                             () -> NodeCodes.PEER_LIST_DIFFERS + " muster.peers names " + named
                                     + ", but the members of this cluster are " + members
-                                    + ": the list only gives addresses, it never changes who is a member");
+                                    + ": start the listed nodes, which then join, and list all members on every node");
         }
     }
 

@@ -42,6 +42,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +51,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node that must hear from its peers before it can open its log.
  *
- * <p>It refuses calls and is not ready. When its {@link StartupPhase} ends, it delegates to the running node.
+ * <p>It is not ready, and refuses calls. While it forms a cluster of listed peers, a blocking call waits within its
+ * timeout instead, as it would for a leader. When its {@link StartupPhase} ends, it delegates to the running node.
  */
 final class StartingNode implements RunningNode {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -63,12 +66,16 @@ final class StartingNode implements RunningNode {
     private volatile @Nullable String failure;
     private volatile String missing;
     private volatile boolean closing;
+    // Open unless blocking calls wait.
+    private final CountDownLatch formation;
 
     StartingNode(NodeAssembly assembly, Transport transport, StartupPhase startupPhase) {
         this.assembly = assembly;
         this.transport = transport;
         this.startupPhase = startupPhase;
         this.missing = startupPhase.waitReason();
+        this.formation = new CountDownLatch(
+                startupPhase.formsListedPeers() && !assembly.environment().isSimulated() ? 1 : 0);
         WakeSignal wakeSignal = new WakeSignal();
         wakeSignal.wakeBy(transport::wakeup);
         this.worker = assembly.environment().worker(new StartupDuty(), wakeSignal, this::fail);
@@ -88,7 +95,45 @@ final class StartingNode implements RunningNode {
         failure = thrown instanceof MusterException ours
                 ? String.valueOf(ours.getMessage())
                 : NodeCodes.THREAD_FAILED + " " + thrown;
+        formation.countDown();
         watches().forEach(each -> each.close(notReady(null)));
+    }
+
+    /**
+     * Waits for the running node, and returns what is left of the timeout.
+     *
+     * @throws NotReadyException if the node does not run by then
+     */
+    private Duration awaitOpened(Duration timeout, @Nullable CommandId id) {
+        if (opened != null) {
+            return timeout;
+        }
+        long start = assembly.environment().nanoTime();
+        try {
+            boolean ended = formation.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            Duration left = timeout.minusNanos(assembly.environment().nanoTime() - start);
+            if (!ended || opened == null || !left.isPositive()) {
+                throw notReady(id);
+            }
+            return left;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw notReady(id);
+        }
+    }
+
+    private WriteOptions awaitOpened(WriteOptions options) {
+        return opened != null ? options : options.withTimeout(awaitOpened(options.timeout(), options.commandId()));
+    }
+
+    private ReadOptions awaitOpened(ReadOptions options) {
+        if (opened != null) {
+            return options;
+        }
+        Duration left = awaitOpened(options.timeout(), null);
+        return options.maxStaleness()
+                .map(bound -> ReadOptions.bounded(bound, left))
+                .orElseGet(() -> ReadOptions.of(options.level(), left));
     }
 
     private Collection<Watches> watches() {
@@ -252,6 +297,7 @@ final class StartingNode implements RunningNode {
 
     @Override
     public void prepareToClose() {
+        formation.countDown();
         RunningNode node = opened;
         if (node != null) {
             node.prepareToClose();
@@ -261,6 +307,7 @@ final class StartingNode implements RunningNode {
     @Override
     public void close() {
         closing = true;
+        formation.countDown();
         worker.stop();
         // The worker may be opening the node. If it misses the deadline, it closes that node itself.
         if (!worker.join(assembly.config().shutdownTimeout().toNanos())) {
@@ -303,6 +350,7 @@ final class StartingNode implements RunningNode {
                     close();
                     RunningNode node = closing ? null : assembly.form(origin.get(), formed -> opened = formed);
                     opened = node;
+                    formation.countDown();
                     if (node != null && closing) {
                         node.close();
                     } else if (node != null) {
@@ -383,16 +431,15 @@ final class StartingNode implements RunningNode {
 
         @Override
         public CommandResult call(byte[] command, WriteOptions options) {
-            if (opened == null) {
-                throw notReady(options.commandId());
-            }
-            return real().call(command, options);
+            WriteOptions left = awaitOpened(options);
+            return real().call(command, left);
         }
 
         @SuppressWarnings("TypeParameterUnusedInFormals") // the result type is known to the caller
         @Override
         public <R extends @Nullable Object> R write(Object command, Duration timeout) {
-            return real().write(command, timeout);
+            Duration left = awaitOpened(timeout, null);
+            return real().write(command, left);
         }
 
         @Override
@@ -404,7 +451,8 @@ final class StartingNode implements RunningNode {
 
         @Override
         public <T extends @Nullable Object> T read(ReadOptions options, Supplier<T> query) {
-            return real().read(options, query);
+            ReadOptions left = awaitOpened(options);
+            return real().read(left, query);
         }
 
         @Override
@@ -421,21 +469,21 @@ final class StartingNode implements RunningNode {
 
         @Override
         public BulkResult<byte[]> callAll(List<byte[]> commands, WriteOptions options) {
-            if (opened == null) {
-                throw notReady(options.commandId());
-            }
-            return real().callAll(commands, options);
+            WriteOptions left = awaitOpened(options);
+            return real().callAll(commands, left);
         }
 
         @Override
         public <R extends @Nullable Object> BulkResult<R> writeAll(List<?> commands, WriteOptions options) {
-            return real().writeAll(commands, options);
+            WriteOptions left = awaitOpened(options);
+            return real().writeAll(commands, left);
         }
 
         @Override
         @SuppressWarnings("TypeParameterUnusedInFormals") // the type of the answer is known to the caller
         public <A extends @Nullable Object> A query(ReadOptions options, Object query) {
-            return real().query(options, query);
+            ReadOptions left = awaitOpened(options);
+            return real().query(left, query);
         }
 
         @Override

@@ -136,6 +136,11 @@ public interface ApplicationCode {
      */
     List<String> adopt(Load load, @Nullable ApplyContext context) throws IOException;
 
+    /** Returns the losses that {@code LiveState.lostSizes} finds in the state that {@link #adopt} has migrated. */
+    default List<String> lostSizes() {
+        return List.of();
+    }
+
     /**
      * Runs the read of a standby, under the shared lock.
      *

@@ -41,6 +41,9 @@ public record CodeOutline(
      */
     private static final String DERIVED = "!derived ";
 
+    /** The prefix of a dropped name that marks a constant which can be a key of a map. Earlier versions ignore it. */
+    private static final String CONSTANT = "!constant ";
+
     private static final String NEW_NAME = ". Restore the type, and give the new one a new name";
 
     /**
@@ -160,16 +163,23 @@ public record CodeOutline(
                 .map(name -> name.substring(name.indexOf(marker) + marker.length()));
     }
 
-    /** Returns the dropped names that mark the derived JSON properties of a state. */
+    /** Returns the dropped names that mark the derived JSON properties and the key constants of a state. */
     public static SortedSet<String> derivedIn(StoredTypes state) {
         SortedSet<String> marks = new TreeSet<>();
         state.derivedProperties().forEach(property -> marks.add(DERIVED + Losses.ofJson(property)));
+        state.keyConstants().forEach(constant -> marks.add(CONSTANT + constant));
         return marks;
     }
 
-    /** Returns whether a loss is that of a JSON property which this build does not read either. */
+    /**
+     * Returns whether a loss is none for this build either: a JSON property that it does not read, or the entry for a
+     * constant that it knows, which a write must then have removed.
+     */
     boolean derives(String loss) {
-        return dropped.contains(DERIVED + loss);
+        return dropped.contains(DERIVED + loss)
+                || dropped.stream()
+                        .anyMatch(mark -> mark.startsWith(CONSTANT)
+                                && loss.startsWith(Losses.ofEntry(mark.substring(CONSTANT.length()), "")));
     }
 
     /** Returns why this build would misread the state of another, with the remedy, or null. */

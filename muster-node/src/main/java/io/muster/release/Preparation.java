@@ -10,10 +10,11 @@ package io.muster.release;
  * @param index the index of the entry that began it
  * @param target the release that is to become active
  * @param patienceMillis how long replicas wait for the next step
+ * @param keepsFields see {@link ReleaseEntry.Seal}
  * @param precopy how much of the precopy is in the log
  */
-public record Preparation(long index, long target, long patienceMillis, Switch.Base precopy) {
+public record Preparation(long index, long target, long patienceMillis, boolean keepsFields, Switch.Base precopy) {
     Preparation after(ReleaseEntry.Chunk chunk) {
-        return new Preparation(index, target, patienceMillis, precopy.after(chunk));
+        return new Preparation(index, target, patienceMillis, keepsFields, precopy.after(chunk));
     }
 }

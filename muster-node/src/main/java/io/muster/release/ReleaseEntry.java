@@ -27,8 +27,10 @@ public sealed interface ReleaseEntry {
      * @param after the index at which the previous switch ended; with any other value, the entry is outdated and
      *     ignored
      * @param patienceMillis how long replicas wait for the next step before they abort the switch
+     * @param keepsFields whether the objects of the state keep the fields that the target lacks. It is encoded as the
+     *     complement of {@code patienceMillis}, and set only if no member runs a version without it
      */
-    record Seal(long after, long target, long patienceMillis) implements ReleaseEntry {}
+    record Seal(long after, long target, long patienceMillis, boolean keepsFields) implements ReleaseEntry {}
 
     /**
      * Asks a replica to write its {@code Precopy} into the log, while writes continue. It is
@@ -36,8 +38,9 @@ public sealed interface ReleaseEntry {
      *
      * @param after the index at which the previous switch ended
      * @param patienceMillis how long replicas wait for the next step
+     * @param keepsFields as in a seal
      */
-    record Prepare(long after, long target, long patienceMillis) implements ReleaseEntry {}
+    record Prepare(long after, long target, long patienceMillis, boolean keepsFields) implements ReleaseEntry {}
 
     /** States that a member has applied no command of the active release after {@code index}. */
     record Report(long seal, long member, long index) implements ReleaseEntry {}
@@ -77,8 +80,8 @@ public sealed interface ReleaseEntry {
                 numbers(out, 1, entry.member, entry.incarnation, entry.release);
                 out.string(entry.problem);
             }
-            case Seal entry -> numbers(out, 2, entry.after, entry.target, entry.patienceMillis);
-            case Prepare entry -> numbers(out, 2, ~entry.after, entry.target, entry.patienceMillis);
+            case Seal entry -> numbers(out, 2, entry.after, entry.target, marked(entry.patienceMillis, entry.keepsFields));
+            case Prepare entry -> numbers(out, 2, ~entry.after, entry.target, marked(entry.patienceMillis, entry.keepsFields));
             case Report entry -> numbers(out, 3, entry.seal, entry.member, entry.index);
             case Chunk entry -> {
                 numbers(out, 4, entry.seal, entry.attempt, entry.donor, entry.offset, entry.total);
@@ -95,8 +98,16 @@ public sealed interface ReleaseEntry {
         return out.toByteArray();
     }
 
-    private static ReleaseEntry sealOrPrepare(long after, long target, long patienceMillis) {
-        return after < 0 ? new Prepare(~after, target, patienceMillis) : new Seal(after, target, patienceMillis);
+    /** Returns the number that stands for a patience and the mark {@code keepsFields}. */
+    static long marked(long patienceMillis, boolean keepsFields) {
+        return keepsFields ? ~patienceMillis : patienceMillis;
+    }
+
+    private static ReleaseEntry sealOrPrepare(long after, long target, long marked) {
+        boolean keeps = marked < 0;
+        return after < 0
+                ? new Prepare(~after, target, marked(marked, keeps), keeps)
+                : new Seal(after, target, marked(marked, keeps), keeps);
     }
 
     private static void numbers(Packer out, long... numbers) {

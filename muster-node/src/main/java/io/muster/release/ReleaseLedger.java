@@ -287,7 +287,7 @@ public final class ReleaseLedger {
         return switch (entry) {
             case ReleaseEntry.Prepare prepare
             when stage() == SwitchStage.ACTIVE && prepare.after() == resolved && isOther(prepare.target()) ->
-                new Preparation(index, prepare.target(), prepare.patienceMillis(), Switch.Base.NONE);
+                new Preparation(index, prepare.target(), prepare.patienceMillis(), prepare.keepsFields(), Switch.Base.NONE);
             case ReleaseEntry.Chunk chunk when open != null && chunk.seal() == open.index() -> open.after(chunk);
             case ReleaseEntry.Abort abort when open != null && abort.seal() == open.index() -> null;
             default -> open;
@@ -300,12 +300,14 @@ public final class ReleaseLedger {
                 millis,
                 seal.target(),
                 seal.patienceMillis(),
+                seal.keepsFields(),
                 lastCommand,
                 Collections.emptySortedMap(),
                 Switch.Base.NONE,
                 Switch.Base.NONE);
         if (preparation != null
                 && (preparation.target() != seal.target()
+                        || preparation.keepsFields() != seal.keepsFields()
                         || !preparation.precopy().isComplete())) {
             preparation = null;
         }
@@ -383,7 +385,7 @@ public final class ReleaseLedger {
             out.integer(open.seal());
             out.integer(open.millis());
             out.integer(open.target());
-            out.integer(open.patienceMillis());
+            out.integer(ReleaseEntry.marked(open.patienceMillis(), open.keepsFields()));
             out.integer(open.lastCommand());
         }
     }
@@ -407,11 +409,16 @@ public final class ReleaseLedger {
         }
         ledger.announcements = Collections.unmodifiableSortedMap(members);
         if (in.bool()) {
+            long seal = in.integer();
+            long millis = in.integer();
+            long target = in.integer();
+            long marked = in.integer();
             ledger.pending = new Switch(
-                    in.integer(),
-                    in.integer(),
-                    in.integer(),
-                    in.integer(),
+                    seal,
+                    millis,
+                    target,
+                    ReleaseEntry.marked(marked, marked < 0),
+                    marked < 0,
                     in.integer(),
                     Collections.emptySortedMap(),
                     Switch.Base.NONE,

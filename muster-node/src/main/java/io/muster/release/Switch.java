@@ -12,6 +12,7 @@ import java.util.TreeMap;
  * @param millis the leader's time in that entry
  * @param target the release that is to become active
  * @param patienceMillis how long replicas wait for the next step
+ * @param keepsFields see {@link ReleaseEntry.Seal}
  * @param lastCommand the index of the last command before the seal; a snapshot that covers it can be the base
  * @param reports the highest index that each member may have applied, for the members that know it
  * @param base how much of the base is in the log
@@ -22,6 +23,7 @@ public record Switch(
         long millis,
         long target,
         long patienceMillis,
+        boolean keepsFields,
         long lastCommand,
         SortedMap<Long, Long> reports,
         Base base,
@@ -50,11 +52,11 @@ public record Switch(
     }
 
     Switch with(Base next) {
-        return new Switch(seal, millis, target, patienceMillis, lastCommand, reports, next, first);
+        return new Switch(seal, millis, target, patienceMillis, keepsFields, lastCommand, reports, next, first);
     }
 
     Switch withFirst(Base next) {
-        return new Switch(seal, millis, target, patienceMillis, lastCommand, reports, base, next);
+        return new Switch(seal, millis, target, patienceMillis, keepsFields, lastCommand, reports, base, next);
     }
 
     /** Returns the index that the chunks of the first state name. A version without first states ignores them. */
@@ -73,6 +75,7 @@ public record Switch(
                 millis,
                 target,
                 patienceMillis,
+                keepsFields,
                 lastCommand,
                 Collections.unmodifiableSortedMap(next),
                 base,

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,9 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
      * of all versions recognize it while they apply them. So these words are a stored format, and must not change.
      */
     public static final String LOSS = "it would lose ";
+
+    /** The end of a problem whose fields are kept. Log entries hold it. */
+    private static final String KEPT = " to keep it until its object is replaced";
 
     /** The maximum length of the list of lost values in a problem. It leaves room for the remedy in a log entry. */
     private static final int NAMES_CHARS_MAX = 130;
@@ -66,6 +70,33 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
 
     /** Returns why the release must not take the state, with the remedy, or null if it may. */
     public @Nullable String problem(boolean lossAccepted) {
+        return problem(lossAccepted, false);
+    }
+
+    /** Returns whether a switch can keep the lost fields. A migration that runs again would count them twice. */
+    public boolean canKeepFields() {
+        return losses.stream().noneMatch(Losses::isOfMigration);
+    }
+
+    /** Returns whether one of some results of {@link #problem} has promised to keep its fields. */
+    public static boolean promiseToKeep(List<String> problems) {
+        return problems.stream().anyMatch(problem -> problem.contains(KEPT));
+    }
+
+    /** Returns the fields that a result of {@link #problem} names, such as {@code Order.region}. */
+    public static List<String> fieldsIn(String problem) {
+        int start = problem.indexOf(LOSS);
+        int end = problem.indexOf(". ", start);
+        return start < 0 || end < 0
+                ? List.of()
+                : Stream.of(problem.substring(start + LOSS.length(), end).split(", ", -1))
+                        .map(loss -> loss.split(" ", 2)[0])
+                        .filter(name -> name.matches("[^.]+\\.[^.]+"))
+                        .toList();
+    }
+
+    /** Like {@link #problem(boolean)}, for a switch that does or does not keep the fields that it can. */
+    public @Nullable String problem(boolean lossAccepted, boolean keepsFields) {
         if (failure != null || losses.isEmpty() || lossAccepted) {
             return failure;
         }
@@ -79,6 +110,7 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
         }
         String remedy = Objects.requireNonNullElse(
                 Losses.remedy(losses), "Keep it in the code, name it in @Formerly or @Dropped");
-        return LOSS + names + ". " + remedy + ", or run 'muster release accept-loss'";
+        return LOSS + names + ". " + remedy + ", or run 'muster release accept-loss'"
+                + (keepsFields && Losses.remedy(losses) == null ? KEPT : "");
     }
 }

@@ -102,7 +102,7 @@ class ReleaseTrackerTest {
 
     private long seal(Node target) {
         old.catchUp();
-        return append(new ReleaseEntry.Seal(old.state.releases().ledger().resolved(), target.release.id(), 1));
+        return append(new ReleaseEntry.Seal(old.state.releases().ledger().resolved(), target.release.id(), 1, false));
     }
 
     private void copy(long seal, byte[] base) {

@@ -51,7 +51,7 @@ class ReleaseLedgerTest {
     }
 
     private long seal(long target) {
-        return log(new Seal(ledger.resolved(), target, 1));
+        return log(new Seal(ledger.resolved(), target, 1, false));
     }
 
     private static Chunk chunk(long seal, long attempt, long donor, long offset) {
@@ -111,7 +111,7 @@ class ReleaseLedgerTest {
     @Test
     void theEntriesOfAnEndedSwitchHaveNoEffectOnTheNext() {
         open(A);
-        Seal late = new Seal(ledger.resolved(), B, 1);
+        Seal late = new Seal(ledger.resolved(), B, 1, false);
         long old = log(late);
         log(new Abort(old, "why"));
         log(late);
@@ -225,7 +225,7 @@ class ReleaseLedgerTest {
     void theEncodingOfEntriesNeverChanges() {
         Map<ReleaseEntry, String> golden = Map.of(
                 new Announce(1, 2, 3, "x"), "01010203a178",
-                new Seal(1, 2, 3), "02010203",
+                new Seal(1, 2, 3, false), "02010203",
                 new Report(1, 2, 3), "03010203",
                 new Chunk(1, 2, 3, 4, 5, Payload.wrap(new byte[] {6})), "040102030405c40106",
                 new Open(1), "0501",

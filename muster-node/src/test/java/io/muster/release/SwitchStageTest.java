@@ -52,8 +52,8 @@ class SwitchStageTest {
                         : ledger.preparation() != null ? ledger.preparation().index() : index);
         Payload bytes = Payload.wrap(new byte[1]);
         return switch (column) {
-            case "Prepare" -> List.of(new ReleaseEntry.Prepare(ledger.resolved() + offset, target, 1));
-            case "Seal" -> List.of(new ReleaseEntry.Seal(ledger.resolved() + offset, target, 1));
+            case "Prepare" -> List.of(new ReleaseEntry.Prepare(ledger.resolved() + offset, target, 1, false));
+            case "Seal" -> List.of(new ReleaseEntry.Seal(ledger.resolved() + offset, target, 1, false));
             case "Chunk" -> List.of(new ReleaseEntry.Chunk(begun, 1, index, 0, 1, bytes));
             case "First" -> List.of(new ReleaseEntry.Chunk(-begun, 1, index, 0, 1, bytes));
             case "Report" -> List.of(new ReleaseEntry.Report(begun, 1, 1));

@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ServiceException;
+import io.muster.service.schedule.Misfire;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.Schedule;
 import io.muster.service.schedule.TaskStatus;
+import io.muster.service.schedule.internal.ScheduleService;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
@@ -79,6 +83,31 @@ class TasksTest {
         cluster.sim().runFor(Duration.ofSeconds(10));
 
         assertEquals(Set.of("consumer", "election", "schedule", "singleton", "subscriber", "watcher"), succeeded);
+    }
+
+    @Test
+    void aScheduleOwesNothingOnceAllMembersHaveItOff() throws Exception {
+        List<Instant> runs = new ArrayList<>();
+        Schedule owing = EACH_SECOND.withMisfire(Misfire.ALL);
+        AutoCloseable on = n1.schedules().register("report", owing, run -> runs.add(run.scheduledTime()));
+        List.of("n2", "n3").forEach(id -> ((ScheduleService) cluster.on(id).schedules()).registerOff("report"));
+        cluster.sim().runFor(Duration.ofSeconds(5));
+        on.close();
+        cluster.sim().runFor(Duration.ofSeconds(10));
+        on = n1.schedules().register("report", owing, run -> runs.add(run.scheduledTime()));
+        cluster.sim().runFor(Duration.ofSeconds(3));
+        assertEquals(runs.getFirst().plusSeconds(runs.size() - 1), runs.getLast());
+
+        on.close();
+        ((ScheduleService) n1.schedules()).registerOff("report");
+        cluster.sim().runFor(Duration.ofSeconds(30));
+        assertEquals(List.of("report PAUSED"), states());
+        runs.clear();
+        n1.schedules().register("report", owing, run -> runs.add(run.scheduledTime()));
+        cluster.sim().runFor(Duration.ofMillis(3500));
+
+        assertEquals(3, runs.size(), runs::toString);
+        assertTrue(n2.schedules().records("report").toString().contains("the schedule was off"));
     }
 
     @Test

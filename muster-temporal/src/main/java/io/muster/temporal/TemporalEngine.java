@@ -92,7 +92,7 @@ final class TemporalEngine implements WorkflowEngine {
 
     @Override
     public List<WorkflowMismatch> verify() {
-        return workers.verify(true);
+        return workers.verify(WorkflowQuery.ALL, true);
     }
 
     @Override

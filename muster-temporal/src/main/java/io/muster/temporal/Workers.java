@@ -2,7 +2,6 @@ package io.muster.temporal;
 
 import io.muster.MusterNode;
 import io.muster.ServiceException;
-import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
@@ -12,6 +11,7 @@ import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowParked;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.CodeVerification;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.ListCursors;
 import io.muster.service.workflow.internal.WorkflowCatalog;
@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,8 @@ final class Workers implements WorkflowRun.Listener {
     private final Driver driver;
     private final ClassLoader application = Thread.currentThread().getContextClassLoader();
     private final LinkedHashSet<WorkflowParked> reported = new LinkedHashSet<>();
-    private volatile @Nullable String unready;
+    private final CodeVerification verification;
+    private volatile boolean unreachable;
     private volatile @Nullable WorkerFactory factory;
     private boolean stopped;
     private long notBefore;
@@ -73,9 +75,7 @@ final class Workers implements WorkflowRun.Listener {
         this.activities = new ActivityHost(node, catalog, sql, intake);
         this.driver = new Driver(node.host(), "muster-temporal");
         this.notBefore = node.host().nanoTime();
-        if (node.config().get(ServiceKeys.WORKFLOW_VERIFY) && !node.config().client()) {
-            unready = ServiceCodes.NOT_VERIFIED + " the open workflows on Temporal have not been verified yet";
-        }
+        this.verification = new CodeVerification(node.config(), catalog, "temporal");
     }
 
     void start() {
@@ -83,7 +83,8 @@ final class Workers implements WorkflowRun.Listener {
     }
 
     Optional<String> unready() {
-        return catalog.names().isEmpty() ? Optional.empty() : Optional.ofNullable(unready);
+        // An outage of Temporal must not take the nodes out of service. Their workers wait instead.
+        return factory != null || (unreachable && !verification.hasFailed()) ? Optional.empty() : verification.unready();
     }
 
     private Duration step() {
@@ -92,10 +93,11 @@ final class Workers implements WorkflowRun.Listener {
             return Driver.IDLE;
         }
         // A node that has not joined its cluster cannot know whether that is a paused copy.
+        boolean paused = CopyPause.of(node).isPaused();
         if (node.glance(node.groups().getFirst()).lastIndex() == 0
-                || CopyPause.of(node).isPaused()
                 || catalog.held()
                 || catalog.names().isEmpty()
+                || (paused && verification.pending().isEmpty())
                 || Waits.left(node.host(), notBefore).isPositive()) {
             return FIRST_LOOK;
         }
@@ -103,12 +105,18 @@ final class Workers implements WorkflowRun.Listener {
             server.read(stub -> stub.describeNamespace(DescribeNamespaceRequest.newBuilder()
                     .setNamespace(server.namespace())
                     .build()));
-            unready = unready == null ? null : mismatch();
-            if (unready == null) {
-                poll();
+            Set<String> pending = verification.pending();
+            if (!pending.isEmpty()) {
+                verification.conclude(pending, mismatches(pending));
             }
-            warn(unready);
+            if (!verification.hasFailed()) {
+                if (!paused) {
+                    poll();
+                }
+                return FIRST_LOOK;
+            }
         } catch (ServiceException e) {
+            unreachable = true;
             warn(e.getMessage());
         }
         notBefore = Waits.deadline(node.host(), AGAIN);
@@ -188,18 +196,17 @@ final class Workers implements WorkflowRun.Listener {
         catalog.monitor().argumentsChanged(type, key, difference);
     }
 
-    private @Nullable String mismatch() {
-        // An execution that is parked already must not stop the update that fixes another one.
-        return verify(false).stream()
-                .findFirst()
-                .map(first -> ServiceCodes.NOT_VERIFIED + " this node cannot replay workflow "
-                        + WorkflowIds.name(first.type(), first.key()) + ": " + first.difference()
-                        + ". Deploy code that matches, or terminate the execution")
-                .orElse(null);
+    /** Returns the first mismatch of some workflows. A parked execution must not stop the update that fixes another. */
+    private List<WorkflowMismatch> mismatches(Set<String> types) {
+        return types.stream()
+                .flatMap(type -> verify(WorkflowQuery.ALL.withType(type), false).stream()
+                        .filter(verification::stops)
+                        .limit(1))
+                .toList();
     }
 
     /** Replays the open executions in a worker that never polls. Only a complete check has parked ones and warnings. */
-    List<WorkflowMismatch> verify(boolean complete) {
+    List<WorkflowMismatch> verify(WorkflowQuery query, boolean complete) {
         List<WorkflowMismatch> all = new ArrayList<>();
         AtomicReference<@Nullable String> warning = new AtomicReference<>();
         WorkerFactory dry = WorkerFactory.newInstance(server.client());
@@ -211,7 +218,7 @@ final class Workers implements WorkflowRun.Listener {
                 }
             });
             for (ListCursors.Position name :
-                    executions.candidates(WorkflowQuery.ALL.withState(WorkflowState.RUNNING))) {
+                    executions.candidates(query.withState(WorkflowState.RUNNING))) {
                 warning.set(null);
                 executions
                         .find(name.type(), name.key())

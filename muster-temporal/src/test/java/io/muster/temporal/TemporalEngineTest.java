@@ -209,13 +209,13 @@ class TemporalEngineTest extends WorkflowEngineContract {
         scripts.put("k", (wf, work) -> work.b("2") + wf.receive("go", String.class));
         String difference = workflows.verify().getFirst().difference();
         assertTrue(difference.contains("Work.b"), difference);
-        properties.put("muster.workflow.verify", "true");
-        open();
+        version = 2;
+        var run = open().handle(Scripted.class, "k");
         Await.until(
                 "the mismatch", LIMIT, () -> workflows.unready().orElseThrow().contains("script/k"));
-        properties.remove("muster.workflow.verify");
-        var run = open().handle(Scripted.class, "k");
-        assertEquals(Optional.empty(), workflows.unready());
+        var changed = scripts.put("k", (wf, work) -> work.a("1") + wf.receive("go", String.class));
+        Await.until("the verdict", LIMIT, () -> workflows.unready().isEmpty());
+        scripts.put("k", changed);
         run.signal("go", "!");
         assertTrue(reach(run, WorkflowState.PARKED).failure().contains("Work.b"));
         scripts.put("k", (wf, work) -> {

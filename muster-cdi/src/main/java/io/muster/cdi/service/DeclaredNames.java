@@ -44,7 +44,7 @@ final class DeclaredNames {
     private final List<StoredName> names = new ArrayList<>();
     private final Map<Class<?>, Integer> shapes = new HashMap<>();
 
-    /** The schedules that are off. The cluster stores nothing for them, so their absence does not make them new. */
+    /** The schedules that are off. The cluster may store nothing for them, so their absence does not make them new. */
     private final List<StoredName> unscheduled = new ArrayList<>();
 
     void addClasses(Collection<Class<?>> classes) {

@@ -22,6 +22,7 @@ import io.muster.service.schedule.Schedule;
 import io.muster.service.schedule.ScheduledRun;
 import io.muster.service.schedule.SingletonTask;
 import io.muster.service.schedule.internal.QuartzWeekdays;
+import io.muster.service.schedule.internal.ScheduleService;
 import jakarta.enterprise.inject.spi.Bean;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -34,6 +35,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -49,6 +51,8 @@ final class TaskBinding implements ServiceBinding {
 
     private final Map<String, Class<? extends SingletonTask>> singletons = new TreeMap<>();
     private final Map<String, Scheduled> schedules = new TreeMap<>();
+
+    private final Set<String> disabled = new TreeSet<>();
 
     private record Scheduled(Class<?> bean, Method method, Schedule schedule) {
         String where() {
@@ -117,6 +121,7 @@ final class TaskBinding implements ServiceBinding {
             }
             if (schedule == null) {
                 inspection.names().markUnscheduled(name);
+                disabled.add(name);
             }
             if (validName("schedule", name, where, problems) && schedule != null) {
                 Scheduled found = new Scheduled(bean, method, schedule);
@@ -226,6 +231,7 @@ final class TaskBinding implements ServiceBinding {
                                 return true;
                             }));
         });
+        disabled.forEach(name -> ((ScheduleService) services.schedules()).registerOff(name));
         schedules.forEach((name, scheduled) -> {
             Bean<?> bean = beans.worker(scheduled.bean());
             scheduled.method().setAccessible(true);

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.Dropped;
 import io.muster.Formerly;
 import io.muster.Replayable;
 import io.muster.cdi.EventsMissed;
+import io.muster.cdi.Migrate;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Restore;
 import io.muster.cdi.Snapshot;
@@ -122,6 +124,33 @@ class BeanImportTest {
         }
     }
 
+    /** Follows {@link Renovated}: it drops a field and a component, and has a migration. */
+    @Replicated("Hall")
+    @Dropped("lastId")
+    public static class Migrated {
+        public enum Row {
+            @Formerly("FIRST")
+            FRONT
+        }
+
+        @Dropped("bags")
+        public record Seat(String guest, Row row) {}
+
+        private final Map<String, Seat> seats = new TreeMap<>();
+
+        @Migrate(2)
+        void convert() {}
+
+        @Write
+        public void clear() {
+            seats.clear();
+        }
+
+        public String describe() {
+            return seats.toString();
+        }
+    }
+
     @ApplicationScoped
     public static class Cache {
         private final AtomicInteger reloads = new AtomicInteger();
@@ -189,6 +218,26 @@ class BeanImportTest {
             assertEquals(
                     "{A1=Seat[guest=ann]} [] 7", cluster.on(node, Hall.class).describe());
         }
+    }
+
+    @Test
+    void anOlderLineIsReadAsADeploymentReadsIt() {
+        start(1, "off", Renovated.class);
+        assertImport("Seat.bags is missing in the file", 1, SEAT);
+        assertEquals("{A1=Seat[holder=ann, bags=0]} [] []", cluster.on(1, Renovated.class).describe());
+        assertImport("under two names", 1, SEAT.replace("}", ",\"holder\":\"bo\"}"));
+    }
+
+    @Test
+    void aLineMustFollowTheMigrationOfItsBean() {
+        start(1, "auto", Migrated.class);
+        String seat = SEAT.replace("}", ",\"bags\":2,\"row\":\"FIRST\"}");
+        assertImport("line 1: Hall has had @Migrate(2)", 1, seat);
+        assertImport("follows migration 1", 1, seat + ",\"migration\":1");
+        assertImport("Hall.lastId is @Dropped", 1, "\"field\":\"lastId\",\"value\":7", seat + ",\"migration\":2");
+        assertEquals("{A1=Seat[guest=ann, row=FRONT]}", cluster.on(1, Migrated.class).describe());
+        String export = post(1, "export", "", "");
+        assertTrue(export.contains("\"field\":\"seats\",\"migration\":2,"), export);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.muster.codec.msgpack;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.invoke.MethodHandles;
@@ -48,6 +49,10 @@ public final class Unpacker {
     private boolean watchesSizes;
     private @Nullable Object attachment;
     private @Nullable Object extensions;
+    private @Nullable Object handedOver;
+    // While a value is copied: its bytes that have left the buffer, and where the others begin.
+    private @Nullable ByteArrayOutputStream copied;
+    private int copyFrom;
 
     /** Creates an unpacker that reads a whole array without copying it. */
     public Unpacker(byte[] bytes) {
@@ -475,6 +480,30 @@ public final class Unpacker {
         }
     }
 
+    /** Skips the next value, and returns its encoding. */
+    public byte[] encodedValue() {
+        ByteArrayOutputStream value = new ByteArrayOutputStream();
+        copied = value;
+        copyFrom = at;
+        try {
+            skip();
+        } finally {
+            copied = null;
+        }
+        value.write(bytes, copyFrom, at - copyFrom);
+        return value.toByteArray();
+    }
+
+    /** Leaves a second result of a decoder for its caller, which calls {@link #handedOver} before it reads on. */
+    public void handOver(@Nullable Object result) {
+        handedOver = result;
+    }
+
+    /** Returns the argument of the last call of {@link #handOver}. */
+    public @Nullable Object handedOver() {
+        return handedOver;
+    }
+
     private void skipContainer(boolean map) {
         long values = map ? 2L * map() : array();
         for (long i = 0; i < values; i++) {
@@ -511,6 +540,10 @@ public final class Unpacker {
     }
 
     private boolean fetch(InputStream from, int length) {
+        if (copied != null) {
+            copied.write(bytes, copyFrom, at - copyFrom);
+            copyFrom = 0;
+        }
         System.arraycopy(bytes, at, bytes, 0, end - at);
         origin += at;
         end -= at;

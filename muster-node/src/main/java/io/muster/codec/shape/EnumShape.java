@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes enum constants by name, so that inserting a constant does not affect the others. */
 @SuppressWarnings("EnumOrdinal") // an index into our own arrays, never written
@@ -45,6 +46,11 @@ public final class EnumShape<E extends Enum<E>> implements Shape<E> {
     /** Returns the enum's class. */
     public Class<E> type() {
         return type;
+    }
+
+    /** Returns the constant with a current or former name, or null. */
+    public @Nullable E find(String name) {
+        return byName.get(name);
     }
 
     /** Returns the current and former names of all constants. */

@@ -207,6 +207,14 @@ public record JsonShape(Type type, JsonBinding binding, JsonBinding unlimited, J
         return value;
     }
 
+    /** Returns the properties of a mutable tree that have had no effect on {@code value}, and are not dropped. */
+    public List<String> ignored(Object tree, Object value) {
+        try (Losses losses = Losses.recordAlsoInJson()) {
+            IgnoredProperties.report(this, tree, value);
+            return losses.names();
+        }
+    }
+
     private static @Nullable Object upperPart(String json) {
         return JsonText.parseState(DeepJson.cut(json, Packer.STATE_DEPTH_MAX));
     }

@@ -35,6 +35,8 @@ public final class Members {
      */
     private final @Nullable RemovedMembers removed;
 
+    private final KeptMembers kept;
+
     /**
      * A bit for each field that was added after a release, as marked by {@link Added}. Such a field is not
      * encoded while it has its default value.
@@ -103,6 +105,7 @@ public final class Members {
 
         this.owner = owner;
         this.removed = removed;
+        this.kept = KeptMembers.of(removed == null ? Void.class : removed.type());
         this.list = members.toArray(Member[]::new);
         if (added.length() > Long.SIZE) {
             throw new IllegalArgumentException(owner + " has an added component after the 64th: use a nested record");
@@ -151,6 +154,12 @@ public final class Members {
         return list.length;
     }
 
+    /** Returns the member with a current or former name, or null. */
+    public @Nullable Member find(String name) {
+        Integer index = indexes.get(name);
+        return index == null ? null : list[index];
+    }
+
     /** Returns the member at a position in the order of encoding. */
     public Member member(int index) {
         return list[index];
@@ -169,7 +178,8 @@ public final class Members {
     /** Encodes the members whose bits are set in {@code chosen}, or all if it is null. */
     void write(Packer out, Object target, @Nullable Object initial, @Nullable BitSet chosen) {
         long omitted = omitted(target);
-        out.map(chosen == null ? list.length - Long.bitCount(omitted) : chosen.cardinality());
+        List<KeptMembers.Member> others = chosen == null && out.writesState() ? kept.get(target) : List.of();
+        out.map(chosen == null ? list.length - Long.bitCount(omitted) + others.size() : chosen.cardinality());
         Tracker tracker = Tracker.of(out);
         for (int i = 0; i < list.length; i++) {
             if (chosen == null ? has(omitted, i) : !chosen.get(i)) {
@@ -195,7 +205,30 @@ public final class Members {
                 throw e.within(owner + "." + member.name());
             }
         }
+        for (int i = 0; i < others.size(); i++) {
+            out.string(others.get(i).name());
+            out.raw(others.get(i).value());
+        }
         out.end();
+    }
+
+    /** Returns whether an object keeps members that its class lacks. */
+    public boolean keepsAny(Object target) {
+        return !kept.get(target).isEmpty();
+    }
+
+    /** Returns the members that the object of the last {@link #read} is to keep. Call this right after that method. */
+    @SuppressWarnings("unchecked") // what read has handed over
+    static List<KeptMembers.Member> toKeep(Unpacker in) {
+        return in.handedOver() == null ? List.of() : (List<KeptMembers.Member>) in.handedOver();
+    }
+
+    /** Lets a newly decoded object keep members, and returns it. */
+    Object keep(Object target, List<KeptMembers.Member> members) {
+        if (!members.isEmpty()) {
+            kept.set(target, members);
+        }
+        return target;
     }
 
     /** Returns whether a member is a link, as {@link Graphs} defines it. */
@@ -274,7 +307,7 @@ public final class Members {
 
     private long hash(Object target, int depth) {
         int below = Digests.below(depth);
-        long sum = 0;
+        long sum = kept.addedToHash(target);
         for (int i = 0; i < list.length; i++) {
             Member member = list[i];
             MemberAccess.LongGetter number = numbers[i];
@@ -348,16 +381,25 @@ public final class Members {
         @Nullable Object[] values = new @Nullable Object[list.length];
         int pairs = in.map();
         List<String> unknown = null;
+        List<KeptMembers.Member> keeping = null;
         int next = 0;
         for (int i = 0; i < pairs; i++) {
             int expected = skipName(in, next);
             String name = expected < 0 ? in.string() : null;
-            int index = name == null ? expected : indexes.getOrDefault(name, -1);
+            int index = name == null ? expected : indexes.getOrDefault(in.exact() ? KeptMembers.unmarked(name) : name, -1);
             if (index < 0) {
                 if (removed != null && name != null) {
-                    unknown = unknown == null ? new ArrayList<>() : unknown;
-                    removed.collect(name, unknown);
-                    removed.skip(in, name);
+                    String plain = in.exact() ? KeptMembers.unmarked(name) : name;
+                    if (plain.equals(name)) {
+                        unknown = unknown == null ? new ArrayList<>() : unknown;
+                        removed.collect(name, unknown);
+                    }
+                    // A graph writes the members of a node in two parts.
+                    KeptMembers.Member member = KeptMembers.take(in, removed, name, plain, !hasLinks());
+                    if (member != null) {
+                        keeping = keeping == null ? new ArrayList<>() : keeping;
+                        keeping.add(member);
+                    }
                 } else {
                     in.skip();
                 }
@@ -375,6 +417,7 @@ public final class Members {
             }
         }
         in.end();
+        in.handOver(keeping);
         if (removed != null && unknown != null) {
             removed.check(in, unknown, unseen(values));
         }
@@ -412,6 +455,7 @@ public final class Members {
 
     /** Copies all members that have setters between two instances of the class. */
     void copy(Object from, Object to) {
+        kept.set(to, kept.get(from));
         for (Member member : list) {
             MemberAccess.Setter setter = member.setter();
             if (setter != null) {

@@ -14,6 +14,9 @@ public interface NoteReader {
     /** Returns whether the current field has notes. If so, the release that wrote it recorded all applicable notes. */
     boolean hasNotes();
 
+    /** Returns whether the bytes between two positions hold a shared object or a subclass, which only notes show. */
+    boolean hasReferences(long from, long to);
+
     /** Decodes the next value like {@link Shape#refill}. */
     @Nullable
     Object read(Unpacker in, Shape<Object> shape, @Nullable Object initial);

@@ -187,8 +187,23 @@ public final class ObjectShape implements Shape<Object> {
                 : new boolean[members.count()];
         Object value = graph != null && in.pairIsNext() && singleton() == null
                 ? graph.define(in, members, made, made, stored, (node, links) -> addNewMembers(in, node, links))
-                : set(made, members.read(in, made, stored));
+                : readInto(in, made, stored);
         return stored == null ? value : addNewMembers(in, value, stored);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // all replicas in a JVM share the singleton
+    private Object readInto(Unpacker in, Object made, boolean @Nullable [] stored) {
+        @Nullable Object[] values = members.read(in, made, stored);
+        List<KeptMembers.Member> kept = Members.toKeep(in);
+        Object value = set(made, values);
+        return value == singleton() ? value : members.keep(value, kept);
+    }
+
+    /** Like {@link RecordShape#initialize}. Nothing is left to do if {@link #make} runs a constructor. */
+    public void initialize(boolean[] present, @Nullable Object[] values) {
+        if (factory instanceof BlankInstances.Blank) {
+            defaults.initialize(new Unpacker(new byte[0]), members, present, values);
+        }
     }
 
     private Object addNewMembers(Unpacker in, Object value, boolean[] stored) {

@@ -109,6 +109,13 @@ public final class RecordShape implements Shape<Object> {
         return factory.make(values);
     }
 
+    /** Gives the members that are not {@code present} the values of their initializers, as a load does. */
+    public void initialize(boolean[] present, @Nullable Object[] values) {
+        if (!isRecord) {
+            defaults.initialize(new Unpacker(new byte[0]), members, present, values);
+        }
+    }
+
     private void checkClass(Object value) {
         // For a record, let the later cast fail instead: stored results may contain that exception's message.
         if (value.getClass() != type && !type.isRecord() && !type.isInterface()) {
@@ -182,6 +189,7 @@ public final class RecordShape implements Shape<Object> {
         boolean[] stored =
                 isRecord && !in.exact() && !ProbeScope.checksNewWrite() ? null : new boolean[members.count()];
         @Nullable Object[] values = members.read(in, null, stored);
+        List<KeptMembers.Member> kept = Members.toKeep(in);
         if (stored != null && !isRecord) {
             defaults.initialize(in, members, stored, values);
         }
@@ -191,7 +199,7 @@ public final class RecordShape implements Shape<Object> {
         if (stored != null && defaults.areUnchecked(stored)) {
             defaults.check(in, members, stored, () -> construct(in, position, values, stored));
         }
-        return made;
+        return members.keep(made, kept);
     }
 
     /** Returns whether a load runs a constructor that it cannot bypass, and that may reject the stored values. */

@@ -1,5 +1,6 @@
 package io.muster.codec.shape;
 
+import io.muster.codec.msgpack.Format;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
@@ -87,6 +88,24 @@ public final class SharedValues {
         } catch (NotEncodableException e) {
             return e;
         }
+    }
+
+    /** Returns whether an encoded value defines or refers to a shared object, and so cannot be moved. */
+    static boolean occurIn(byte[] value) {
+        Unpacker in = new Unpacker(value);
+        for (long left = 1; left > 0; left--) {
+            if (in.skips(DEFINITION) || in.skips(REFERENCE) || in.skips(CHAIN)) {
+                return true;
+            }
+            Format format = in.peek(0);
+            if (format == Format.ARRAY || format == Format.MAP) {
+                left += format == Format.MAP ? 2L * in.map() : in.array();
+                in.end();
+            } else {
+                in.skip();
+            }
+        }
+        return false;
     }
 
     /** Runs a decoder of what {@link #writing} has written. */

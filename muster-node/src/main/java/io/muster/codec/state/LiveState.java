@@ -6,6 +6,7 @@ import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.shape.KeptMembers;
 import io.muster.codec.shape.Subclasses;
 import io.muster.codec.shape.Tracker;
 import io.muster.codec.type.Losses;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -40,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The second form has a list of {@link Note}s for each field, and is written only if there are any. A release that
- * does not know notes takes them for a removed field, and restores the values without them.
+ * does not know notes takes them for a removed field, and restores the values without them. The {@link KeptMembers}
+ * follow the fields of the class.
  *
  * <p>Confined to the thread that modifies the object.
  */
@@ -55,6 +58,7 @@ public final class LiveState {
     private final Object instance;
     private final @Nullable Object[] initial;
     private final byte[] blank;
+    private final ConstructedSizes sizes;
 
     /** The digest of each small initial value. */
     private final Map<StateField, OptionalLong> initialDigests = new HashMap<>();
@@ -94,6 +98,7 @@ public final class LiveState {
             patchable.set(i, MapChanges.isPatchable(initial[i]));
             initialDigests.put(fields.get(i), smallDigest(fields.get(i)));
         }
+        this.sizes = new ConstructedSizes(fields, instance);
         // A stream has no size limit, and the initial state may hold a large array.
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Packer out = new Packer(bytes);
@@ -141,7 +146,7 @@ public final class LiveState {
         List<NotedWriter> writers = IntStream.range(0, fields.size())
                 .mapToObj(i -> changesOf(i, survey) == null ? survey.writer(this, i) : new NotedWriter(null))
                 .toList();
-        write(out, writers, (to, field) -> {
+        write(out, writers, keptFields(), (to, field) -> {
             MapChanges changed = changesOf(field, survey);
             if (changed == null) {
                 write(to, field);
@@ -152,28 +157,41 @@ public final class LiveState {
     }
 
     /** Writes the fields, whose values {@code values} encodes by index. Any thread may call this. */
-    void write(Packer out, List<NotedWriter> writers, ObjIntConsumer<Packer> values) {
+    void write(Packer out, List<NotedWriter> writers, List<KeptMembers.Member> others, ObjIntConsumer<Packer> values) {
         boolean noted = writers.stream().anyMatch(NotedWriter::hasNotes);
         // depth counts from each field, as it does for arguments and digests
-        out.tuple(fields.size() + (noted ? 1 : 0));
+        out.tuple(fields.size() + others.size() + (noted ? 1 : 0));
         if (noted) {
             out.string(NOTES);
         }
         for (StateField field : fields) {
             out.string(field.storedId());
         }
+        others.forEach(other -> out.string(other.name()));
         out.beExact();
         if (noted) {
-            out.tuple(fields.size());
+            out.tuple(fields.size() + others.size());
             for (int i = 0; i < fields.size(); i++) {
                 int field = i;
                 Note.write(out, writers.get(i).measure(trial -> values.accept(trial, field)));
             }
+            others.forEach(other -> Note.write(out, List.of()));
         }
         for (int i = 0; i < fields.size(); i++) {
             int field = i;
             writers.get(i).write(out, to -> values.accept(to, field));
         }
+        others.forEach(other -> out.raw(other.value()));
+    }
+
+    /** Returns the stored fields that the object keeps, although its class lacks them. */
+    List<KeptMembers.Member> keptFields() {
+        return KeptMembers.of(removed.type()).get(instance);
+    }
+
+    /** Returns the losses of what the constructor has given the stored fields; see {@link ConstructedSizes}. */
+    public List<String> lostSizes() {
+        return sizes.lost(instance, absent);
     }
 
     private @Nullable MapChanges changesOf(int field, StateSurvey survey) {
@@ -204,6 +222,9 @@ public final class LiveState {
     BitSet readCopy(Unpacker in) {
         reset();
         BitSet filled = fill(in, false);
+        if (!keptFields().isEmpty()) {
+            throw in.malformed("the changes of a map cannot be applied to a field that this build only keeps");
+        }
         filled.and(patchable);
         return filled;
     }
@@ -366,15 +387,17 @@ public final class LiveState {
 
     /** Reads the stored fields into the object, and returns the indexes of those that were read in full. */
     private BitSet fill(Unpacker in, boolean resets) {
-        List<String> ids = ids(in);
-        if (new HashSet<>(ids).size() < ids.size()) {
-            throw in.malformed("a field occurs twice: " + ids);
+        List<String> stored = ids(in);
+        if (new HashSet<>(stored).size() < stored.size()) {
+            throw in.malformed("a field occurs twice: " + stored);
         }
         lost.clear();
         in.beExact();
-        List<List<Note>> notes = notes(in, ids);
+        List<List<Note>> notes = notes(in, stored);
+        List<String> ids = stored.stream().map(KeptMembers::unmarked).toList();
         int[] places = places(ids);
-        checkComplete(in, ids, places);
+        checkComplete(in, stored, places);
+        List<KeptMembers.Member> others = new ArrayList<>();
         Restorer restorer = in.attachment() instanceof Restorer earlier ? earlier : new Restorer();
         in.attach(restorer);
         for (int i = 0; i < places.length; i++) {
@@ -395,6 +418,11 @@ public final class LiveState {
                 fields.get(place).read(in, instance, initial[place], noted ? ofField.getFirst() : null);
                 restorer.begin(in, List.of(), subclasses);
                 absent.remove(fields.get(place).names().current());
+            } else if (stored.get(i).startsWith(KeptMembers.MARK) || Losses.areTolerated()) {
+                restorer.begin(in, notes.get(i), subclasses);
+                Optional.ofNullable(KeptMembers.take(in, removed, stored.get(i), removedName(ids.get(i)), true))
+                        .ifPresent(others::add);
+                restorer.begin(in, List.of(), subclasses);
             } else if (removed.skip(in, removedName(ids.get(i)))) {
                 lost.add(name(ids.get(i)));
             }
@@ -402,6 +430,7 @@ public final class LiveState {
                 Losses.addElements(fields.get(place).id());
             }
         }
+        KeptMembers.of(removed.type()).set(instance, others);
         return filled;
     }
 
@@ -426,7 +455,9 @@ public final class LiveState {
         boolean[] seen = new boolean[fields.size()];
         for (int i = 0; i < places.length; i++) {
             if (places[i] == NONE) {
-                removed.collect(removedName(ids.get(i)), unknown);
+                if (!ids.get(i).startsWith(KeptMembers.MARK)) {
+                    removed.collect(removedName(ids.get(i)), unknown);
+                }
             } else if (seen[places[i]]) {
                 throw in.malformed("two stored fields belong to "
                         + fields.get(places[i]).names().current() + ": " + ids

@@ -99,7 +99,7 @@ final class MemberCopier extends Copier {
     }
 
     private void accept(Object value) {
-        Tape.require(value.getClass() == type);
+        Tape.require(value.getClass() == type && !members.keepsAny(value));
         if (!prepared) {
             prepare();
         }

@@ -8,6 +8,7 @@ import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.shape.BlankInstances;
 import io.muster.codec.shape.GraphShape;
 import io.muster.codec.shape.Graphs;
+import io.muster.codec.shape.KeptMembers;
 import io.muster.codec.shape.OwnedField;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.ShapeBuilder;
@@ -139,7 +140,7 @@ public final class ObjectState {
      */
     public long digest(Object instance) {
         check(instance);
-        long sum = fields.size();
+        long sum = seed(instance);
         for (StateField field : fields) {
             sum = Digests.then(sum, field.digest(instance));
         }
@@ -185,9 +186,10 @@ public final class ObjectState {
         check(instance);
         List<LongSupplier> frozen =
                 fields.stream().map(field -> field.freezeDigest(instance)).toList();
+        long seed = seed(instance);
         return () -> {
             try {
-                return frozen.stream().mapToLong(LongSupplier::getAsLong).reduce(fields.size(), Digests::then);
+                return frozen.stream().mapToLong(LongSupplier::getAsLong).reduce(seed, Digests::then);
             } catch (NotEncodableException e) {
                 return e.path().hashCode();
             }
@@ -222,6 +224,10 @@ public final class ObjectState {
     public LiveState of(Object instance) {
         check(instance);
         return new LiveState(fields, instance, new RemovedMembers(type), subclasses);
+    }
+
+    private long seed(Object instance) {
+        return fields.size() + KeptMembers.of(type).digest(instance);
     }
 
     private void check(Object instance) {

@@ -80,6 +80,16 @@ final class Restorer implements NoteReader {
     }
 
     @Override
+    public boolean hasReferences(long from, long to) {
+        boolean found = false;
+        for (; next < notes.size() && start + notes.get(next).position() < to; next++) {
+            Note note = notes.get(next);
+            found |= start + note.position() >= from && (note.id() != 0 || note.has(Note.SUBCLASS));
+        }
+        return found;
+    }
+
+    @Override
     public boolean isShared(Object container) {
         return sharedContainers.contains(container);
     }

@@ -3,6 +3,7 @@ package io.muster.codec.state;
 import io.muster.codec.CopyBudget;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
+import io.muster.codec.shape.KeptMembers;
 import io.muster.codec.type.Wrappers;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -98,23 +99,24 @@ final class StateCopy implements LiveState.Survey {
 
     @Override
     public void write(LiveState state, Packer out) {
+        List<KeptMembers.Member> kept = state.keptFields();
         out.beExact();
         if (out.canWait(Packer.DEFERRED_MIN)) {
             // Each field names itself in a failure.
             out.at("");
-            out.later(rest -> encode(state, rest));
+            out.later(rest -> encode(state, kept, rest));
         } else {
-            encode(state, out);
+            encode(state, kept, out);
         }
     }
 
-    private void encode(LiveState state, Packer out) {
+    private void encode(LiveState state, List<KeptMembers.Member> kept, Packer out) {
         StateSurvey done = survey == null ? surveyor.get() : survey;
         survey = done;
         List<Field> fields = fields(state);
         List<NotedWriter> writers = IntStream.range(0, fields.size())
                 .mapToObj(i -> done.writer(state, i))
                 .toList();
-        state.write(out, writers, (to, i) -> fields.get(i).write(to, writers.get(i)));
+        state.write(out, writers, kept, (to, i) -> fields.get(i).write(to, writers.get(i)));
     }
 }

@@ -8,6 +8,7 @@ import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.shape.ContainerForms;
+import io.muster.codec.shape.KeptMembers;
 import io.muster.codec.shape.MapShape;
 import io.muster.codec.shape.ReadBack;
 import io.muster.codec.shape.Shape;
@@ -192,7 +193,7 @@ public final class StateField {
     }
 
     private long digestOf(@Nullable Object value) {
-        return Digests.then(idDigest, codec.digestOfState(value));
+        return Digests.then(idDigest, KeptMembers.inStateDigest(() -> codec.digestOfState(value)));
     }
 
     /** Returns whether the type has mutable parts, which a {@link Copier} takes. */
@@ -245,7 +246,7 @@ public final class StateField {
                 ? null
                 : () -> {
                     try {
-                        return Digests.then(idDigest, copy.getAsLong());
+                        return Digests.then(idDigest, KeptMembers.inStateDigest(copy));
                     } catch (RuntimeException e) {
                         throw NotEncodableException.of(codec.where(), e);
                     }

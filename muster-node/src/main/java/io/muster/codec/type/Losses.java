@@ -20,6 +20,9 @@ public final class Losses implements AutoCloseable {
     private static final int NAMES_MAX = 64;
     private static final String OF_BEAN = " of a deleted bean";
     private static final String IN_JSON = " in JSON";
+    private static final String LINKED = " with its links";
+    private static final String MIGRATION = "the effect of @Migrate(";
+    private static final String CONSTRUCTED = " that the constructor gives ";
     private static final String ELEMENTS = "elements of ";
     private static final String BEFORE = " before @Migrate(";
     private static final String KEEP_ELEMENTS =
@@ -131,6 +134,31 @@ public final class Losses implements AutoCloseable {
         return field + OF_BEAN;
     }
 
+    /** Returns the name of a member that cannot be kept, because it refers to other parts of the state. */
+    public static String ofLinked(String member) {
+        return member + LINKED;
+    }
+
+    /** Returns the name of the loss of a migration that has run, and that this build lacks. */
+    public static String ofMigration(int number, String bean) {
+        return MIGRATION + number + ") of " + bean;
+    }
+
+    /** Returns whether the name of a loss is a result of {@link #ofMigration}. */
+    public static boolean isOfMigration(String loss) {
+        return loss.startsWith(MIGRATION);
+    }
+
+    /** Returns the name of the loss of an array's length, because the stored array replaces the constructor's. */
+    public static String ofLength(int length, String field) {
+        return "the length " + length + CONSTRUCTED + field;
+    }
+
+    /** Returns the name of the loss of a map's entry for a constant, such as {@code Status.PACKED}. */
+    public static String ofEntry(String constant, String field) {
+        return "the entry " + constant + CONSTRUCTED + field;
+    }
+
     /** Returns the name under which {@link #tolerate} records a JSON property, given as {@code Class.property}. */
     public static String ofJson(String property) {
         return property + IN_JSON;
@@ -222,6 +250,10 @@ public final class Losses implements AutoCloseable {
                 return "Keep its JSON name, as with @JsonProperty, name it in @Dropped";
             } else if (loss.startsWith(ELEMENTS)) {
                 return KEEP_ELEMENTS;
+            } else if (loss.endsWith(LINKED)) {
+                return "Keep it in the code, name it in @Formerly or @Dropped";
+            } else if (loss.contains(CONSTRUCTED)) {
+                return "Keep this field as it was, fill a new one in a @Migrate method, and later name this in @Dropped";
             } else if (loss.contains(BEFORE)) {
                 return "First deploy a build that has both the field and the migration";
             }

@@ -18,14 +18,26 @@ public final class RemovedMembers {
     private static final int NAMES_MAX = 64;
     private static final int NAME_LENGTH_MAX = 200;
 
+    private final Class<?> type;
     private final String owner;
     private final Set<String> dropped;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
     /** Creates the rules for a class, from its {@code @Dropped} annotations. */
     public RemovedMembers(Class<?> type) {
+        this.type = type;
         this.owner = type.getSimpleName();
         this.dropped = droppedBy(type);
+    }
+
+    /** Returns the class. */
+    public Class<?> type() {
+        return type;
+    }
+
+    /** Returns the name under which {@link Losses} records a member. */
+    public String qualified(String name) {
+        return owner + "." + printable(name);
     }
 
     /** Returns the names of the members whose stored values may be discarded. */
@@ -67,7 +79,7 @@ public final class RemovedMembers {
         boolean lost = !dropped.contains(name);
         Losses losses = Losses.current();
         if (lost && losses != null) {
-            Losses.add(owner + "." + printable(name));
+            Losses.add(qualified(name));
         } else if (losses != null && losses.acceptsRenames()) {
             losses.addDropped(owner + "." + name);
         }

@@ -35,7 +35,8 @@ public final class BeanLines implements JsonLines.Part {
                     ",",
                     JsonLines.source("bean", bean.name()),
                     JsonLines.source("group", group),
-                    JsonLines.source("field", field.getKey()));
+                    JsonLines.source("field", field.getKey()))
+                    + (bean.migration() == 0 ? "" : ",\"migration\":" + bean.migration());
             Inexactness reason = bean.inexactness(field.getValue(), shared);
             try {
                 lines.deferred.add(out -> out.ofField(reason, SharedObjects.NONE));

@@ -27,6 +27,7 @@ public final class ExportLine {
             "entity",
             "positional",
             "occurrence",
+            "migration",
             "types",
             "partial",
             "inexact");

@@ -15,6 +15,7 @@ import io.muster.codec.shape.RecordShape;
 import io.muster.codec.shape.Scalar;
 import io.muster.codec.shape.Scalars;
 import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.StoredNames;
 import io.muster.codec.shape.SumShape;
 import io.muster.codec.shape.ValueCodecShape;
 import io.muster.codec.type.JsonLibraries;
@@ -24,11 +25,13 @@ import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -81,15 +84,18 @@ final class JsonInput {
     private static @Nullable Object present(Shape<?> shape, Object tree, String path) {
         return switch (shape) {
             case RecordShape record -> {
-                @Nullable Object[] values = members(record.members(), tree, null, path);
+                @Nullable Object[] values = members(record.members(), tree, null, record::initialize, path);
                 yield checked(path, () -> record.make(values));
             }
             case ObjectShape object -> {
                 Object made = checked(path, object::make);
-                yield object.set(made, members(object.members(), tree, made, path));
+                yield object.set(made, members(object.members(), tree, made, object::initialize, path));
             }
             case SumShape sum -> variant(sum, tree, path);
-            case EnumShape<?> constants -> choose(List.of(constants.type().getEnumConstants()), Enum::name, tree, path);
+            case EnumShape<?> constants -> {
+                Object former = LineAdaptation.isOpen() ? constants.find(String.valueOf(tree)) : null;
+                yield former != null ? former : choose(List.of(constants.type().getEnumConstants()), Enum::name, tree, path);
+            }
             case AtomicShape atomic -> {
                 Object content = Objects.requireNonNull(value(atomic.inner(), tree, path));
                 yield checked(path, () -> atomic.create(content));
@@ -107,7 +113,13 @@ final class JsonInput {
             case PropertiesShape properties -> entries(PropertiesShape.ENTRIES, new Properties(), tree, path);
             case JsonShape json -> {
                 refuseMasks(new Masks(json.sensitiveMembers()), tree, path);
-                yield checked(path, () -> json.value(tree));
+                Object made = checked(path, () -> json.value(tree));
+                List<String> ignored = LineAdaptation.isOpen() ? json.ignored(tree, made) : List.of();
+                if (!ignored.isEmpty()) {
+                    throw new IllegalArgumentException(path + ": this build does not read " + shown(ignored.getFirst())
+                            + ". Rename or remove it, or name it in @Dropped");
+                }
+                yield made;
             }
             case JsonLikeShape any -> checked(path, () -> Objects.requireNonNull(withDoubles(tree)));
             case ValueCodecShape foreign -> {
@@ -180,35 +192,65 @@ final class JsonInput {
      * Converts a JSON object to the field values of a class or record. A field that the JSON omits takes its value from
      * {@code made}, a newly constructed instance. For a record, {@code made} is null.
      */
-    private static @Nullable Object[] members(Members members, Object tree, @Nullable Object made, String path) {
-        if (!(tree instanceof Map<?, ?> given)) {
+    private static @Nullable Object[] members(
+            Members members,
+            Object tree,
+            @Nullable Object made,
+            BiConsumer<boolean[], @Nullable Object[]> initializers,
+            String path) {
+        if (!(tree instanceof Map<?, ?> written)) {
             throw expected(path, "an object with the members " + members.currentNames(), tree);
         }
-        for (Object name : given.keySet()) {
-            if (!members.currentNames().contains(String.valueOf(name))) {
-                throw new IllegalArgumentException(path + ": " + members.owner() + " has no member '" + shown(name)
-                        + "'. Remove it, or use one of " + members.currentNames());
-            }
-        }
+        Map<String, @Nullable Object> given = byCurrentName(members, written, path);
         @Nullable Object[] values = new @Nullable Object[members.count()];
+        boolean[] present = new boolean[values.length];
         for (int i = 0; i < values.length; i++) {
             Members.Member member = members.member(i);
             String at = path + "." + member.name();
             Shape<?> shape = member.shape();
-            if (given.containsKey(member.name())) {
+            present[i] = given.containsKey(member.name());
+            if (present[i]) {
                 if (member.sensitive()) {
                     refuseMask(given.get(member.name()), at);
                 }
                 values[i] = value(shape, given.get(member.name()), at);
-            } else if (made != null) {
-                values[i] = member.getter().get(made);
-            } else if (shape instanceof Scalar<?> scalar && scalar.zero() != null) {
+            } else if (made == null
+                    && !LineAdaptation.isOpen()
+                    && shape instanceof Scalar<?> scalar
+                    && scalar.zero() != null) {
                 throw new IllegalArgumentException(at + " is missing, and a primitive cannot be null. Add it");
             } else {
-                values[i] = shape.missing();
+                values[i] = made == null ? shape.missing() : member.getter().get(made);
+                LineAdaptation.onFilled(members.owner() + "." + member.name());
             }
         }
+        if (LineAdaptation.isOpen() && given.size() < values.length) {
+            checked(path, () -> {
+                initializers.accept(present, values);
+                return values;
+            });
+        }
         return values;
+    }
+
+    private static Map<String, @Nullable Object> byCurrentName(Members members, Map<?, ?> written, String path) {
+        Map<String, @Nullable Object> given = new HashMap<>();
+        written.forEach((name, value) -> {
+            Members.Member member = members.find(String.valueOf(name));
+            if (member != null && LineAdaptation.accepted(member.names()).contains(String.valueOf(name))) {
+                if (given.containsKey(member.name())) {
+                    throw new IllegalArgumentException(
+                            path + ": " + member.name() + " is given under two names. Remove one");
+                }
+                given.put(member.name(), value);
+            } else if (LineAdaptation.isOpen() && members.dropped().contains(String.valueOf(name))) {
+                LineAdaptation.onDropped(members.owner() + "." + name);
+            } else {
+                throw new IllegalArgumentException(path + ": " + members.owner() + " has no member '" + shown(name)
+                        + "'. Remove it, or use one of " + members.currentNames());
+            }
+        });
+        return given;
     }
 
     private static @Nullable Object variant(SumShape sum, Object tree, String path) {
@@ -216,8 +258,11 @@ final class JsonInput {
             throw expected(path, "an object with the member \"" + JsonView.TYPE + "\"", tree);
         }
         Map<Object, @Nullable Object> body = new LinkedHashMap<>(given);
-        Class<?> type = choose(
-                sum.variants().keySet(), Class::getSimpleName, body.remove(JsonView.TYPE), path + "." + JsonView.TYPE);
+        Object named = body.remove(JsonView.TYPE);
+        Class<?> type = sum.variants().keySet().stream()
+                .filter(each -> LineAdaptation.accepted(StoredNames.of(each)).contains(String.valueOf(named)))
+                .findFirst()
+                .orElseGet(() -> choose(sum.variants().keySet(), Class::getSimpleName, named, path + "." + JsonView.TYPE));
         boolean bare = body.size() == 1 && body.containsKey(JsonView.VALUE);
         return value(Objects.requireNonNull(sum.variants().get(type)), bare ? body.get(JsonView.VALUE) : body, path);
     }
@@ -270,7 +315,11 @@ final class JsonInput {
             MapShape shape, Map<Object, Object> map, @Nullable Object key, @Nullable Object value, String path) {
         Object typedKey = value(shape.key(), key, path);
         Object typedValue = value(shape.inner(), value, path);
+        int before = map.size();
         checked(path, () -> map.put(typedKey, typedValue));
+        if (LineAdaptation.isOpen() && map.size() == before) {
+            throw new IllegalArgumentException(path + ": the map has an equal key already. Remove one of them");
+        }
     }
 
     private static Object checked(String path, Supplier<Object> application) {

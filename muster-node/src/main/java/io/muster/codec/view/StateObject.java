@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param instance the replica's instance
  * @param writes lists the writes that an administrator can call; any thread may use it
  * @param live knows the initial values; null for a plain state machine
+ * @param migration the number of the last migration that the state has had, or 0
  * @param importer null if the object takes no import
  */
 public record StateObject(
@@ -29,6 +30,7 @@ public record StateObject(
         Object instance,
         Supplier<List<JsonWrite>> writes,
         @Nullable LiveState live,
+        int migration,
         @Nullable Importer importer) {
     /** Encodes imports as commands, and reads their results. Any thread may use it. */
     public interface Importer {
@@ -44,7 +46,7 @@ public record StateObject(
 
     /** Creates the view of an object that takes no import. */
     public StateObject(String name, ObjectState state, Object instance, Supplier<List<JsonWrite>> writes) {
-        this(name, state, instance, writes, null, null);
+        this(name, state, instance, writes, null, 0, null);
     }
 
     /** Creates the view of an object without writes. */
@@ -60,6 +62,17 @@ public record StateObject(
             views.put(views.containsKey(simple) ? field.id() : simple, FieldView.of(field, instance));
         }
         return views;
+    }
+
+    /** Returns the field to which a line of an export belongs, also under a former name, or null. */
+    public @Nullable FieldView fieldOfLine(String name) {
+        Map<String, FieldView> all = fields();
+        return all.containsKey(name)
+                ? all.get(name)
+                : all.values().stream()
+                        .filter(view -> view.field().names().accepted().contains(name))
+                        .findFirst()
+                        .orElse(null);
     }
 
     boolean equalsInitial(StateField field) {

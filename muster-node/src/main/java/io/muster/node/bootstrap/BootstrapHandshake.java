@@ -15,19 +15,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The handshake policy of a node that has not opened its log.
  *
- * <p>It reports only whether the node may be an initial voter. A node with damaged data may not, because it may hold
- * the last copy of a cluster.
+ * <p>It reports only whether the node may be an initial voter, may only join, or has damaged data.
  */
 public final class BootstrapHandshake implements HandshakePolicy {
-    private final boolean bootstraps;
+    private final HandshakeInfo.Admission admission;
     private volatile int known = 1;
     private volatile List<String> labels = List.of();
     private final NodeEnvironment environment;
     private final RecentRejections rejections = new RecentRejections();
 
     public BootstrapHandshake(boolean bootstraps, NodeEnvironment environment) {
-        this.bootstraps = bootstraps;
+        this(bootstraps ? HandshakeInfo.Admission.NOTHING : HandshakeInfo.Admission.LEARNER, environment);
+    }
+
+    private BootstrapHandshake(HandshakeInfo.Admission admission, NodeEnvironment environment) {
+        this.admission = admission;
         this.environment = environment;
+    }
+
+    /** Returns the policy of a node with damaged data, which may be the last copy of a cluster. */
+    public static BootstrapHandshake damaged(NodeEnvironment environment) {
+        return new BootstrapHandshake(HandshakeInfo.Admission.AGAIN, environment);
     }
 
     /**
@@ -40,15 +48,13 @@ public final class BootstrapHandshake implements HandshakePolicy {
 
     @Override
     public HandshakeInfo info(long peer, @Nullable Hello theirs) {
-        HandshakeInfo.Admission requestedAdmission =
-                bootstraps ? HandshakeInfo.Admission.NOTHING : HandshakeInfo.Admission.LEARNER;
-        int voters = bootstraps ? known : 0;
+        int voters = bootstraps() ? known : 0;
         return new HandshakeInfo(
                 0,
                 0,
                 "",
                 1,
-                requestedAdmission,
+                admission,
                 0,
                 false,
                 List.of(),
@@ -64,7 +70,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
     }
 
     boolean bootstraps() {
-        return bootstraps;
+        return admission == HandshakeInfo.Admission.NOTHING;
     }
 
     /** Makes this node's later handshakes announce that it holds a backup from which the cluster can be restored. */

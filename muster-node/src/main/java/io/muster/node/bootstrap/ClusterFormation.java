@@ -13,6 +13,7 @@ import io.muster.wire.Hello;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the initial voters when only addresses are configured, by asking each address for its node id.
+ * Decides whether a node without data joins an existing cluster or forms one, by asking each listed address.
  *
- * <p>No cluster forms before every configured address has answered. With discovery, exactly {@code
+ * <p>The node joins as soon as a peer has a cluster. No cluster forms before every listed peer has answered, because a
+ * silent peer may hold the data. A peer with damaged data counts as silent for the same reason.
+ *
+ * <p>With discovery, exactly {@code
  * muster.bootstrap.expect} nodes must answer, and each must report that it has found the same number. So an empty DNS
  * answer never forms a cluster of one, and surplus nodes never form two clusters. A node counts itself only once
  * discovery lists it, so at most one set has the expected size. Addresses that do not answer may be stale; they delay
@@ -56,12 +60,15 @@ public final class ClusterFormation implements StartupPhase {
     private final Transport transport;
     private final BootstrapHandshake policy;
     private final Set<String> named = new TreeSet<>();
-    private final Set<PeerAddress> configured;
+    // The listed addresses of other nodes, each with the node id that the list gives it, if any.
+    private final Map<PeerAddress, @Nullable String> configured = new LinkedHashMap<>();
     private final @Nullable Discovery discovery;
     private Set<PeerAddress> listed;
     private boolean lookedUp;
     // The latest answer from each listed address.
     private final Map<PeerAddress, Answer> heard = new HashMap<>();
+    // Why the latest answer from an address does not count.
+    private final Map<PeerAddress, String> disregarded = new HashMap<>();
     private long changedAt;
     private long askAt;
     private boolean asked;
@@ -69,6 +76,8 @@ public final class ClusterFormation implements StartupPhase {
     private ClusterId cluster = ClusterId.UNKNOWN;
     private long knownSince;
     private boolean member;
+    // Whether a member knows this node by other data, or has lost data itself.
+    private boolean afterLoss;
     private long now;
 
     /**
@@ -91,22 +100,19 @@ public final class ClusterFormation implements StartupPhase {
         this.transport = transport;
         this.policy = policy;
         this.discovery = discovery;
-        Set<PeerAddress> bare = new LinkedHashSet<>();
-        // A restore needs the answers of peers with configured ids too. If all peers have ids, this class is used only
-        // for a restore.
-        boolean asksAll = policy.offers() || InitialVoters.allNamed(config);
         for (MusterConfig.Peer peer : config.peers().list()) {
-            if (peer.id() == null || joins || (asksAll && !config.node().id().equals(peer.id()))) {
-                bare.add(PeerAddress.unnamed(peer.host(), peer.port()));
-            } else {
-                named.add(peer.id());
+            String id = peer.id();
+            if (id != null && !joins) {
+                named.add(id);
+            }
+            if (joins || !config.node().id().equals(id)) {
+                configured.put(PeerAddress.unnamed(peer.host(), peer.port()), id);
             }
         }
         if (!joins) {
             named.add(config.node().id());
         }
-        this.configured = Set.copyOf(bare);
-        this.listed = bare;
+        this.listed = new LinkedHashSet<>(configured.keySet());
     }
 
     /**
@@ -121,9 +127,10 @@ public final class ClusterFormation implements StartupPhase {
         }
         if (found != null) {
             lookedUp = true;
-            listed = new LinkedHashSet<>(configured);
+            listed = new LinkedHashSet<>(configured.keySet());
             listed.addAll(found);
             heard.keySet().retainAll(listed);
+            disregarded.keySet().retainAll(listed);
         }
         if (found != null || !asked || askAt - now <= 0) {
             asked = true;
@@ -144,12 +151,12 @@ public final class ClusterFormation implements StartupPhase {
     @Override
     public Optional<NodeStorage.Origin> poll(long time) {
         ask(time);
-        if (joins) {
+        if (joins || afterLoss) {
             return cluster.known() ? Optional.of(NodeStorage.Origin.joining(cluster)) : Optional.empty();
         }
         if (hasEnoughPeers() && restoring().isEmpty()) {
             if (!cluster.known()) {
-                ClusterName.checkNew(config);
+                ClusterName.onNewCluster(config);
             }
             NodeStorage.Origin initialVoters = NodeStorage.Origin.bootstrapping(
                     InitialVoters.of(initialVoters()), config.node().clusterName());
@@ -161,6 +168,11 @@ public final class ClusterFormation implements StartupPhase {
         return cluster.known() && (!member || now - knownSince > timeoutNanos)
                 ? Optional.of(NodeStorage.Origin.joining(cluster))
                 : Optional.empty();
+    }
+
+    @Override
+    public boolean formsListedPeers() {
+        return !joins && !config.peers().discovered();
     }
 
     private List<String> restoring() {
@@ -223,9 +235,17 @@ public final class ClusterFormation implements StartupPhase {
         return listed.stream().filter(address -> !heard.containsKey(address)).toList();
     }
 
+    private String describe(PeerAddress address) {
+        String id = configured.get(address);
+        return (id == null ? "" : id + "=") + address + disregarded.getOrDefault(address, "");
+    }
+
     @Override
     public String waitReason() {
-        String open = silent().isEmpty() ? "" : "waiting for an answer from " + silent();
+        String open = silent().isEmpty()
+                ? ""
+                : "waiting for an answer from "
+                        + silent().stream().map(this::describe).toList();
         String refused = policy.rejections();
         if (joins) {
             return (open.isEmpty() ? "waiting for a cluster at " + listed : open) + " to join their cluster" + refused;
@@ -234,7 +254,9 @@ public final class ClusterFormation implements StartupPhase {
             return "waiting for " + restoring() + " to restore a backup" + (open.isEmpty() ? "" : "; " + open);
         }
         if (!config.peers().discovered()) {
-            return open + " to form a cluster; known are " + initialVoters() + refused;
+            return open + " to form a cluster, because a silent node may hold its data. Start every node in"
+                    + " muster.peers; for a new cluster, you can also list only the running nodes, and add the"
+                    + " others later" + refused;
         }
         int expect = config.peers().bootstrapExpect();
         if (expect == 0) {
@@ -258,7 +280,12 @@ public final class ClusterFormation implements StartupPhase {
 
     @Override
     public void onIdentified(PeerAddress address, Hello who) {
-        if (listed.contains(address)) {
+        String flaw = flawOf(address, who);
+        if (listed.contains(address) && flaw != null) {
+            heard.remove(address);
+            disregarded.put(address, flaw);
+        } else if (listed.contains(address)) {
+            disregarded.remove(address);
             boolean bootstraps = !who.info().requestedAdmission().joins();
             int counts = bootstraps && !who.cluster().known() ? who.info().voters() : 0;
             Answer before =
@@ -269,6 +296,22 @@ public final class ClusterFormation implements StartupPhase {
             knownSince = cluster.known() ? knownSince : now;
             cluster = who.cluster();
             member |= who.info().knowsPeer();
+            // As initial voters, a majority of wiped nodes could elect an empty leader. Nodes without storage start
+            // over.
+            afterLoss |= config.storage().dataDirectory() != null
+                    && (who.info().peerDirectoryId() != 0
+                            || who.info().requestedAdmission().isQuarantined());
         }
+    }
+
+    /** Returns why an answer does not show that the listed node is without data, or null if it does. */
+    private @Nullable String flawOf(PeerAddress address, Hello who) {
+        String id = configured.get(address);
+        if (id != null && !id.equals(who.nodeId())) {
+            return " (which answers as '" + who.nodeId() + "')";
+        }
+        return !who.cluster().known() && who.info().requestedAdmission().isQuarantined()
+                ? " (whose data is damaged)"
+                : null;
     }
 }

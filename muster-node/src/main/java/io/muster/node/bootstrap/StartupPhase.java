@@ -16,4 +16,9 @@ public sealed interface StartupPhase extends ProbeReceiver permits ClusterFormat
 
     /** Returns a message for the operator that says what the node is waiting for before its startup can continue. */
     String waitReason();
+
+    /** Returns whether the phase ends as soon as all nodes of a fixed list have started. */
+    default boolean formsListedPeers() {
+        return false;
+    }
 }

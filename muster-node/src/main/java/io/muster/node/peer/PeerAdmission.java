@@ -148,7 +148,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 isProbeReply ? limitToHandshakeSize(addresses.get()) : List.of(),
                 isProbeReply ? logs.voters(self) : 0,
                 config.membership().witness(),
-                own.quarantined() ? 0 : expectedDirectoryId(peer),
+                own.quarantined() ? 0 : expectedDirectoryId(theirs != null && isProbeReply ? theirs.key() : peer),
                 List.copyOf(peerRegistry.labels().own()),
                 own.incarnations().stream().skip(1).toList(),
                 isProbeReply ? Set.of() : peerRegistry.commands(),

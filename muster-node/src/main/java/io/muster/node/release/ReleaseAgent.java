@@ -330,7 +330,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         if (!health.prepares(view) || areReplicasGone()) {
             seal(view);
         } else if (!group.activePeers().isEmpty() && hasBackedOff(view.ledger().aborts() + abandoned)) {
-            propose(new ReleaseEntry.Prepare(view.ledger().resolved(), group.own(), patience(view)));
+            propose(new ReleaseEntry.Prepare(view.ledger().resolved(), group.own(), patience(view), group.keepsFields(view)));
         }
     }
 
@@ -340,7 +340,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
 
     private void seal(ReleaseView view) {
         if (view.ledger().preparation() != null || hasBackedOff(view.ledger().aborts())) {
-            propose(new ReleaseEntry.Seal(view.ledger().resolved(), group.own(), patience(view)));
+            propose(new ReleaseEntry.Seal(view.ledger().resolved(), group.own(), patience(view), group.keepsFields(view)));
         }
     }
 
@@ -397,6 +397,8 @@ final class ReleaseAgent implements ReleasedState.Observer {
         String problem = misread != null || base == null ? misread : base.problem(defers);
         if (problem != null) {
             abort(pending, problem);
+        } else if (loaded != null && pending.keepsFields() && !loaded.canKeepFields()) {
+            abort(pending, "it must begin again without keeping fields");
         } else if (view.missingKeys() != 0) {
             // Another node may have the keys, so it gets time to open the release.
             if (keyFetch.hasFailed()

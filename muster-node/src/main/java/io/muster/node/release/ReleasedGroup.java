@@ -51,8 +51,18 @@ final class ReleasedGroup extends GroupAccess {
     String problemOf(Trial trial, ReleaseView view) {
         boolean defers = view.ledger().hasUnknownConsent(own())
                 && (!view.announced() || !activePeers().isEmpty());
-        String problem = state().release().unaccepted(trial, view.ledger()).problem(defers);
+        String problem = state().release().unaccepted(trial, view.ledger()).problem(defers, keepsFields(view));
         return problem != null ? problem : room.problemOf(trial);
+    }
+
+    /** Returns whether a switch to this node's release is to keep the fields that it lacks. */
+    boolean keepsFields(ReleaseView view) {
+        Trial trial = view.trial();
+        // A member that has not been heard yet counts as older, which must not break the promise of another node.
+        return view.ledger().active() != 0
+                && (trial == null || trial.canKeepFields())
+                && (Trial.promiseToKeep(view.ledger().consents(own()))
+                        || node().peerAdmission().olderMember() == null);
     }
 
     SwitchRoom room() {

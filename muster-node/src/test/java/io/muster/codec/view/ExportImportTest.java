@@ -47,7 +47,7 @@ class ExportImportTest {
 
     private static StateObject bean(Object instance) {
         ObjectState state = ObjectState.find(CODECS, instance.getClass(), field -> true, "");
-        return new StateObject("Bean", state, instance, List::of, state.of(instance), null);
+        return new StateObject("Bean", state, instance, List::of, state.of(instance), 0, null);
     }
 
     private static List<String> export(StateObject bean) throws IOException {

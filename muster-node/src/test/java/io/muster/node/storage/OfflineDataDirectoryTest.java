@@ -238,6 +238,23 @@ class OfflineDataDirectoryTest extends WithCluster {
     }
 
     @Test
+    void twoDamagedNodesAndAnEmptyOneFormNoCluster() {
+        Path data = stoppedNode(true);
+        cluster.stop(1);
+        cluster.stop(2);
+        flip(file(data, "log"), FIRST_BATCHES + 100);
+        flip(file(cluster.data(1), "log"), FIRST_BATCHES + 100);
+        Directories.wipe(cluster.data(2));
+        cluster.start(0);
+        cluster.start(1);
+
+        Cluster.Member empty = cluster.start(2);
+
+        Await.until("it names both", () -> empty.reason().matches(".*n1=.*is damaged.*n2=.*is damaged.*"));
+        assertThrows(NotReadyException.class, () -> empty.write("more"));
+    }
+
+    @Test
     void nodeRepairsItsDamagedLogAtStartupEvenIfALearnerIsDown() {
         cluster = Cluster.of(directory, 4).initialVoters(3);
         for (int i = 0; i < 4; i++) {

@@ -22,6 +22,11 @@ public interface ImportTarget<E> {
     /** Checks and converts a line, or throws {@link IllegalArgumentException}. */
     E convert(ExportLine line);
 
+    /** Returns whether several entries may have the same key. */
+    default boolean repeatsKeys() {
+        return false;
+    }
+
     /** Returns the bytes that an entry adds to a command. */
     int size(E entry);
 

@@ -87,7 +87,7 @@ public interface Workflows {
      */
     List<WorkflowMismatch> verify();
 
-    /** {@return why {@code muster.workflow.verify} keeps this node unready, or empty} */
+    /** {@return why changed workflow code keeps this node unready, or empty} */
     Optional<String> unready();
 
     /**

@@ -307,7 +307,7 @@ class DeploymentsTest {
 
     @Test
     void aRollbackCompletesAndWhatItLeavesIsListedAndCanBeCancelled() {
-        rolledOut(Map.of("muster.workflow.verify", "true"));
+        rolledOut(Map.of());
         var workflows = shop.on("n1").workflows();
         shop.on("n1")
                 .jobs()

@@ -58,7 +58,7 @@ import org.junit.jupiter.api.Test;
 class ClientServicesTest {
     private static final String CLIENT = "n4";
     private static final Duration LIMIT = Duration.ofSeconds(10);
-    private static final Map<String, String> KEYS = Map.of("muster.shards", "2", "muster.workflow.verify", "true");
+    private static final Map<String, String> KEYS = Map.of("muster.shards", "2");
 
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID();
     private final Map<String, Services> nodes = new TreeMap<>();

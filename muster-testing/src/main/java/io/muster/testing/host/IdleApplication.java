@@ -69,7 +69,6 @@ public final class IdleApplication implements AutoCloseable {
         }
         keys.put("muster.sql.create-tables", "false");
         keys.put("muster.placement.enabled", "false");
-        keys.put("muster.workflow.verify", "false");
         keys.put("muster.role", "voter");
         return keys;
     }

@@ -108,6 +108,10 @@ final class BeanGroupState {
         Objects.requireNonNull(states.get(bean.name())).restoreOwnParts();
     }
 
+    int migrationOf(ReplicatedBean<?> bean) {
+        return migrations.lastOf(bean);
+    }
+
     boolean awaitsMigration() {
         return migrations.areDue();
     }
@@ -233,6 +237,12 @@ final class BeanGroupState {
         } finally {
             adopting = false;
         }
+    }
+
+    List<String> lostSizes() {
+        return states.values().stream()
+                .flatMap(state -> state.fields().lostSizes().stream())
+                .toList();
     }
 
     long digest(ToLongBiFunction<ObjectState, Object> ofBean) {

@@ -373,6 +373,7 @@ public final class BeanStateMachine
                         plain.of(bean),
                         () -> JsonWrites.of(bean),
                         state.fieldsOf(bean),
+                        state.migrationOf(bean),
                         BeanImport.importerOf(bean)))
                 .toList();
     }
@@ -617,6 +618,11 @@ public final class BeanStateMachine
         public List<String> adopt(Load load, @Nullable ApplyContext context) throws IOException {
             beforeLoad();
             return state.adopt(load, context);
+        }
+
+        @Override
+        public List<String> lostSizes() {
+            return state.lostSizes();
         }
 
         @Override

@@ -50,6 +50,11 @@ final class Migrations {
         }
     }
 
+    /** Returns the number of the last migration that the state of a bean has had, or 0. */
+    int lastOf(ReplicatedBean<?> bean) {
+        return highest.getOrDefault(bean.name(), 0);
+    }
+
     void reset() {
         highest.clear();
     }
@@ -90,7 +95,7 @@ final class Migrations {
                     ? 0
                     : bean.migrations().getLast().number();
             if (stored.getOrDefault(bean.name(), 0) > known) {
-                Losses.add("the effect of @Migrate(" + stored.get(bean.name()) + ") of " + bean.name());
+                Losses.add(Losses.ofMigration(stored.getOrDefault(bean.name(), 0), bean.name()));
             }
             if (known > 0) {
                 highest.put(bean.name(), known);

@@ -5,6 +5,7 @@ import io.muster.CommandResult;
 import io.muster.CommandTimeoutException;
 import io.muster.Group;
 import io.muster.MusterException;
+import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.WriteOptions;
@@ -116,7 +117,12 @@ public final class WriteInvocation {
      * keeps all later results of its session, and expires with it.
      */
     WriteOptions blockingOptions(Group group, boolean forward) {
-        return options(group, forward, WriteWait.current() == null);
+        try {
+            return options(group, forward, WriteWait.current() == null);
+        } catch (NotReadyException starting) {
+            // A node has no ids before it has a cluster. The call itself waits for one, or is refused.
+            return options(group, forward, false);
+        }
     }
 
     private WriteOptions options(Group group, boolean forward, boolean needsId) {

@@ -87,6 +87,11 @@ public final class CollectionImport implements ImportTarget<CollectionImport.Ent
     }
 
     @Override
+    public boolean repeatsKeys() {
+        return layout == Layout.PAIRS;
+    }
+
+    @Override
     public int size(Entry entry) {
         return entry.size();
     }

@@ -81,9 +81,13 @@ final class AbandonedFields {
 
     /** Asks the members about the fields, if there are any and that is due. Only one thread may call this. */
     void step() {
+        List<String> awaited = node.config().client() ? List.of() : history.awaitedLosses();
+        awaited.forEach(this::add);
         if (!met.isEmpty() && !Waits.left(node.host(), nextSurvey).isPositive()) {
             nextSurvey = Waits.deadline(node.host(), ASK_EVERY);
-            var unused = survey();
+            if (survey().isEmpty()) {
+                awaited.stream().filter(abandoned::contains).forEach(history::acceptLoss);
+            }
         }
     }
 

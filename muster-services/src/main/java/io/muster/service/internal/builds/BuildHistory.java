@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The {@code Definition}s of all builds that have run in the cluster, each with the start time of the first node that
@@ -48,6 +49,8 @@ final class BuildHistory {
 
     /** The note whose time is the first start of a version of Muster that checks the services' stored values. */
     private static final Definition CHECKS = Definition.note("the checks of values", 0, List.of());
+
+    private static final String CONSENTS = "the consents of switches";
 
     private final Map<Definition, Long> firstSeen = new LinkedHashMap<>();
     private final Map<Long, Long> codeFirstSeen = new HashMap<>();
@@ -108,6 +111,24 @@ final class BuildHistory {
         if (!handles(field)) {
             decideLoss(field);
         }
+    }
+
+    /** Accepts the loss of a field from the time at which no member has it. The next decision ends this consent. */
+    synchronized void consentToLoss(String field) {
+        addNote(CONSENTS, consent(field), latestTime());
+    }
+
+    private String consent(String field) {
+        return field + " " + losses.getOrDefault(field, 0);
+    }
+
+    /** Returns the fields whose loss is to be accepted once no member has them. */
+    synchronized List<String> awaitedLosses() {
+        return notes(CONSENTS).stream()
+                .flatMap(note -> note.members().stream())
+                .flatMap(fact -> Stream.of(fact.split(" ", 2)[0]).filter(field -> fact.equals(consent(field))))
+                .filter(field -> !handles(field))
+                .toList();
     }
 
     private void decideLoss(String field) {

@@ -212,6 +212,23 @@ public final class Builds {
         }
     }
 
+    /** Replaces the facts on a subject, saves them, and waits briefly until the other members have them. */
+    public void replaceNote(String subject, List<String> facts) {
+        Started now = started;
+        if (now != null) {
+            history.replaceNote(subject, List.copyOf(facts), now.since());
+            now.file().save(history);
+            Waits.doneUninterruptibly(now.node().host(), exchangeWithAll(now), ASK);
+        }
+    }
+
+    /** Returns the facts of the latest call of {@link #replaceNote} on any node. */
+    public List<String> latestNote(String subject) {
+        var unused = hasCaughtUp();
+        List<Definition> all = history.notes(subject);
+        return all.isEmpty() ? List.of() : all.getLast().members();
+    }
+
     /** Returns the facts that {@link #addNote} has added on any node, as far as this node knows them. */
     public List<String> notes(String subject) {
         return history.notes(subject).stream()
@@ -495,6 +512,16 @@ public final class Builds {
             Driver.LOG.log(Level.WARNING, "an operator has accepted the loss of the fields " + fields);
         }
         return fields;
+    }
+
+    /** Extends the consent to a switch to the services, which discard its fields once no member has them. */
+    public void acceptLossAfterSwitch(List<String> fields) {
+        Started now = started;
+        if (now != null && !fields.isEmpty()) {
+            fields.forEach(history::consentToLoss);
+            now.file().save(history);
+            now.driver().wake();
+        }
     }
 
     /** Throws {@link Unreadable} if only a newer build has a class, which is given by its simple name. */

@@ -141,10 +141,6 @@ public final class ServiceKeys implements ModuleKeys {
             .describe("What schedules do with occurrences from before a restore or a forced new cluster that have"
                     + " no record.");
 
-    public static final ConfigKey<Boolean> WORKFLOW_VERIFY = KEYS.flag("muster.workflow.verify")
-            .byDefault("false")
-            .describe("Whether a starting node stays unready until its code replays all open workflows.");
-
     public static final ConfigKey<String> WORKFLOW_STORE = KEYS.choice("muster.workflow.store", "heap", "mvstore")
             .byDefault("heap")
             .describe("Where this node keeps closed workflow executions. `mvstore` needs the module"

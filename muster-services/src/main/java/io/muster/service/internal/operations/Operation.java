@@ -133,7 +133,7 @@ public enum Operation {
             "Streams all beans, collections and entity states as JSON Lines, or only the named ones.")),
     IMPORT(change(
             "import",
-            "overwrite idempotencyKey! input lines dryRun planned",
+            "overwrite idempotencyKey! input lines dryRun planned begins ends",
             "Merges lines of an export into beans, collections and entities; needs muster.management.allow-writes.")),
     HISTORY(read("history", "", "Shows the earliest moment to which this node can rewind each group.")),
     BEANS_HISTORY(read(

@@ -6,6 +6,7 @@ import io.muster.Outcome;
 import io.muster.WriteOptions;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.view.ExportLine;
+import io.muster.codec.view.LineAdaptation;
 import io.muster.codec.view.LineOutcome;
 import io.muster.heap.HeapBudget;
 import io.muster.service.Service;
@@ -13,13 +14,19 @@ import io.muster.service.Services;
 import io.muster.service.collection.internal.DataModule;
 import io.muster.service.entity.internal.EntityImport;
 import io.muster.service.internal.ImportTarget;
+import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.builds.Builds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +39,20 @@ final class ImportRequest {
     /** More than a command needs beside its entries. */
     private static final int COMMAND_OVERHEAD = 1024;
 
+    private static final String UNFINISHED = "the unfinished imports";
+    private static final int UNFINISHED_MAX = 20;
+
     private final Services services;
     private final MusterNode node;
     private final BeanRoutes beans;
     private final Arguments in;
     private final long deadline;
-    private final Map<List<String>, Share<?>> shares = new LinkedHashMap<>();
+    private final Map<List<String>, Optional<Share<?>>> shares = new LinkedHashMap<>();
+    /** The positions of the lines whose field is dropped. */
+    private final BitSet dropped = new BitSet();
+
+    private final Set<String> changes = new TreeSet<>();
+    private final Set<String> multimaps = new TreeSet<>();
     private int lines;
     private int commands;
     private long added;
@@ -62,7 +77,11 @@ final class ImportRequest {
         List<String> source = Stream.of("bean", "group", "field", "collection", "entity")
                 .map(line::text)
                 .toList();
-        add(shares.computeIfAbsent(source, unused -> new Share<>(target(line))), line);
+        try (LineAdaptation adaptation = LineAdaptation.open()) {
+            shares.computeIfAbsent(source, unused -> target(line).map(target -> new Share<>(target)))
+                    .ifPresentOrElse(share -> add(share, line), () -> dropped.set(lines++));
+            changes.addAll(adaptation.changes());
+        }
     }
 
     private <E> void add(Share<E> share, ExportLine line) {
@@ -76,11 +95,14 @@ final class ImportRequest {
             throw new IllegalArgumentException("the entry has " + share.target.size(entry)
                     + " bytes. Raise muster.limits.command-size, or restore a backup");
         }
+        if (share.target.repeatsKeys()) {
+            multimaps.add(line.text("collection"));
+        }
         share.entries.add(entry);
         share.positions.add(lines++);
     }
 
-    private ImportTarget<?> target(ExportLine line) {
+    private Optional<? extends ImportTarget<?>> target(ExportLine line) {
         String collection = line.text("collection");
         if (!collection.isEmpty()) {
             return ofService(Service.COLLECTIONS, () -> ((DataModule) services.collections())
@@ -96,18 +118,18 @@ final class ImportRequest {
                 && beans.namesIn(line.text("group")).contains(bean);
         try {
             String group = stays ? line.text("group") : beans.groupOf(bean, node.groups());
-            return new BeanImports(node, group, bean, line.text("field"), in.timeout());
+            return BeanImports.of(node, group, bean, line.text("field"), in.timeout());
         } catch (Rejection e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
-    private ImportTarget<?> ofService(Service service, Supplier<ImportTarget<?>> target) {
+    private Optional<ImportTarget<?>> ofService(Service service, Supplier<ImportTarget<?>> target) {
         if (!services.runs(service)) {
             throw new IllegalArgumentException(
                     "this node does not run the service " + service + ". Deploy the application that uses it");
         }
-        return target.get();
+        return Optional.of(target.get());
     }
 
     static Rejection noRoom(String what) {
@@ -124,21 +146,46 @@ final class ImportRequest {
     WriteRoutes.Imported merge(boolean overwrite) {
         LineOutcome[] outcomes = new LineOutcome[lines];
         Arrays.fill(outcomes, LineOutcome.NOT_REACHED);
+        dropped.stream().forEach(position -> outcomes[position] = LineOutcome.UNCHANGED);
+        trackProgress();
         try {
-            shares.values().forEach(share -> merge(share, overwrite, outcomes));
+            shares.values().forEach(found -> found.ifPresent(share -> merge(share, overwrite, outcomes)));
             long bytes = in.index("planned") + added;
             if (in.flag("dryRun") && !HeapBudget.of(node).fitsAfterMeasuring(bytes)) {
                 throw noRoom("this import, which adds at least " + (bytes >> 20) + " MiB");
             }
-            return new WriteRoutes.Imported(LineOutcome.letters(List.of(outcomes)), null, added);
+            return result(outcomes, null);
         } catch (MusterException | IllegalArgumentException | Rejection e) {
             if (in.flag("dryRun")
                     || Arrays.stream(outcomes).noneMatch(LineOutcome::writes)
                     || (e instanceof MusterException failure && failure.outcome() == Outcome.UNKNOWN)) {
                 throw e;
             }
-            return new WriteRoutes.Imported(LineOutcome.letters(List.of(outcomes)), e.getMessage(), added);
+            return result(outcomes, e.getMessage());
         }
+    }
+
+    /** Records that an import of list elements has begun, before its first write, or that it has ended. */
+    private void trackProgress() {
+        Builds builds = services.unwrap(Builds.class);
+        List<String> before = builds.latestNote(UNFINISHED);
+        List<String> now = new ArrayList<>(before);
+        in.optional("ends").ifPresent(now::remove);
+        in.optional("begins").map(id -> Names.shown(id, 40)).filter(id -> !now.contains(id)).ifPresent(now::add);
+        if (!in.flag("dryRun") && !now.equals(before)) {
+            builds.replaceNote(UNFINISHED, now.subList(Math.max(0, now.size() - UNFINISHED_MAX), now.size()));
+        }
+    }
+
+    private WriteRoutes.Imported result(LineOutcome[] outcomes, @Nullable String failure) {
+        return new WriteRoutes.Imported(
+                LineOutcome.letters(List.of(outcomes)),
+                failure,
+                added,
+                new WriteRoutes.ImportFacts(
+                        List.copyOf(changes),
+                        List.copyOf(multimaps),
+                        services.unwrap(Builds.class).latestNote(UNFINISHED)));
     }
 
     private <E> void merge(Share<E> share, boolean overwrite, LineOutcome[] outcomes) {

@@ -3,6 +3,7 @@ package io.muster.service.management.internal;
 import io.muster.Administration;
 import io.muster.GroupException;
 import io.muster.MusterNode;
+import io.muster.release.Trial;
 import io.muster.service.Services;
 import io.muster.service.internal.builds.Builds;
 import io.muster.service.internal.operations.Operation;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The routes that show the releases of the application, and let an operator complete a switch that waits. */
 final class ReleaseRoutes {
@@ -30,11 +32,22 @@ final class ReleaseRoutes {
                 Route.list(Operation.RELEASES, Administration.ReleaseStatus.class, in -> statuses()),
                 Route.change(Operation.RELEASES_SWITCH, in -> node.administration()
                         .switchRelease(ClusterRoutes.group(node, in), in.timeout())),
-                Route.change(Operation.RELEASES_ACCEPT_LOSS, in -> node.administration()
-                        .acceptLoss(ClusterRoutes.group(node, in), in.timeout())),
+                Route.change(Operation.RELEASES_ACCEPT_LOSS, this::acceptLoss),
                 Route.list(Operation.RELEASES_ACCEPT_FIELD_LOSS, String.class, in -> services.unwrap(Builds.class)
                         .acceptLoss()),
                 Route.of(Operation.RELEASES_FORCE, Replay.class, this::force));
+    }
+
+    private void acceptLoss(Arguments in) {
+        String group = ClusterRoutes.group(node, in);
+        List<String> fields = node.administration().release(group).stream()
+                .flatMap(status -> status.nodes().stream())
+                .flatMap(member -> Stream.ofNullable(member.problem()))
+                .flatMap(problem -> Trial.fieldsIn(problem).stream())
+                .distinct()
+                .toList();
+        node.administration().acceptLoss(group, in.timeout());
+        services.unwrap(Builds.class).acceptLossAfterSwitch(fields);
     }
 
     /** Returns the release status of each group, as the given node knows it. */

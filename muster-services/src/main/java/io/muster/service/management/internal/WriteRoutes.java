@@ -79,11 +79,22 @@ public final class WriteRoutes {
      *     reached
      * @param failure what has ended the request after it has written some lines, or null
      * @param bytes the size of the added entries, or null from the previous version
+     * @param facts null from the previous version
      */
     public record Imported(
             String outcomes,
             @Nullable String failure,
-            @Nullable Long bytes) {}
+            @Nullable Long bytes,
+            @Nullable ImportFacts facts) {}
+
+    /**
+     * What a client needs to judge a file as a whole.
+     *
+     * @param changes a sentence for each member that the lines lack, or that is left out
+     * @param multimaps the collections of the request in which a key may have several lines
+     * @param unfinished the values of {@code begins} that no request has given as {@code ends}
+     */
+    public record ImportFacts(List<String> changes, List<String> multimaps, List<String> unfinished) {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Call(String where, byte[] command) {}

@@ -26,13 +26,22 @@ public final class QuartzWeekdays {
     /** Throws {@link IllegalArgumentException} if a schedule has the form of Quartz and numbers a day of the week. */
     public static void check(Schedule schedule) {
         Matcher form = FORM.matcher(schedule.toString());
-        if (form.lookingAt()
-                && NUMBER.matcher(form.group(1)).find()
-                && !UNAMBIGUOUS.matcher(form.group(1)).find()) {
+        if (isAmbiguous(form)) {
             throw new IllegalArgumentException(ServiceCodes.NUMERIC_WEEKDAY + " the days in '" + form.group()
                     + "' have two readings. Write " + named(form.group(1), 1) + " if day 1 is Sunday, as in Quartz, or "
                     + named(form.group(1), 0) + " if it is Monday, as in Spring and in earlier versions of Muster");
         }
+    }
+
+    /** Returns whether {@link #check} would refuse a stored cron expression. */
+    public static boolean isAmbiguous(String expression) {
+        return expression.contains("?") && isAmbiguous(FORM.matcher("cron " + expression.strip().replaceAll("\\s+", " ")));
+    }
+
+    private static boolean isAmbiguous(Matcher form) {
+        return form.lookingAt()
+                && NUMBER.matcher(form.group(1)).find()
+                && !UNAMBIGUOUS.matcher(form.group(1)).find();
     }
 
     private static String named(String days, int sunday) {

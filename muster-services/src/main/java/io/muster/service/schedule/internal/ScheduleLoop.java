@@ -172,7 +172,9 @@ final class ScheduleLoop {
         Instant until = sameTimes ? Instant.ofEpochMilli(fromEnd ? progress.lastEnd() : 0) : now;
         Schedule former = Backlog.parse(progress.times()).orElse(null);
         if (former == null) {
-            String detail = "this node cannot read the former times, so their occurrences were not counted";
+            String detail = progress.times().equals(DisabledSchedules.OFF)
+                    ? "the schedule was off"
+                    : "this node cannot read the former times, so their occurrences were not counted";
             long end = Math.max(now.toEpochMilli(), progress.cursor() + 1);
             if (!write(new TaskCommand.Skipped(name, token, progress.cursor() + 1, end, 0, detail))) {
                 return;

@@ -48,6 +48,7 @@ public final class ScheduleService implements ClusterSchedules {
     private final CallContexts contexts;
     private final Stalls stalls;
     private final Deletions deletions;
+    private final DisabledSchedules disabled;
     private final ServiceQuery<StoredNames, Listing> listing;
     private final ServiceQuery<String, Stored> single;
     private final ServiceQuery<String, Records> records;
@@ -97,6 +98,7 @@ public final class ScheduleService implements ClusterSchedules {
                 name -> new Records(state.tasks().records(name)));
         Deletions watched = new Deletions(group, state.tasks());
         this.deletions = watched;
+        this.disabled = new DisabledSchedules(group, state, locks);
         this.unsubscribe = group.subscribe(
                 notice -> {
                     if (notice instanceof TaskTable.Deletion) {
@@ -154,6 +156,11 @@ public final class ScheduleService implements ClusterSchedules {
             registered.remove(stored);
             throw e;
         }
+    }
+
+    /** Declares that a setting has switched off a schedule on this node. */
+    public void registerOff(String name) {
+        disabled.add(stored(name));
     }
 
     private ScheduledTask scoped(ScheduledTask task) {
@@ -288,6 +295,7 @@ public final class ScheduleService implements ClusterSchedules {
     void stop() {
         unsubscribe.run();
         deletions.stop();
+        disabled.stop();
     }
 
     /** Returns the schedules that this node holds whose runs fail, or whose run holds up the next occurrence. */

@@ -58,7 +58,11 @@ public final class TaskInventory {
         Optional<String> node = state.locks().holder(stored).map(Holder::node);
         Instant now = LogClock.timeOfDay(group.host());
         State found;
-        if (state.tasks().control(stored).paused()) {
+        boolean off = state.tasks()
+                .progress(stored)
+                .filter(row -> row.times().equals(DisabledSchedules.OFF))
+                .isPresent();
+        if (off || state.tasks().control(stored).paused()) {
             found = State.PAUSED;
         } else if (node.isEmpty()) {
             found = State.UNATTENDED;

@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -119,6 +120,9 @@ public final class Containment {
             List.copyOf(objects.created).forEach(this::create);
             List.copyOf(objects.producers).forEach(each -> initialize(each.getDeclaringClass(), each));
             List.copyOf(objects.all).forEach(this::addCallbacks);
+            for (Class<?> lambda : List.copyOf(objects.lambdas)) {
+                readCandidates(lambda);
+            }
             for (CallChain method : List.copyOf(reached.values())) {
                 read(method);
             }
@@ -222,9 +226,28 @@ public final class Containment {
             breaches.add(method + " has no code that could be checked");
             return;
         }
+        read(method, file, any -> true);
+    }
+
+    /** Nothing tells which expression has made a lambda, so all of its host with the same interface count. */
+    private void readCandidates(Class<?> lambda) throws IOException {
+        Class<?> host = CopyObjects.hostOf(lambda).orElseThrow();
+        ClassFile file = code.file(host);
+        for (String method : file.methods()) {
+            read(new CallChain(host, method, false), file, instruction -> {
+                ClassFile.Use use = instruction.use();
+                return use != null
+                        && use.opcode() == Opcodes.INVOKEDYNAMIC
+                        && Stream.of(lambda.getInterfaces())
+                                .anyMatch(face -> use.descriptor().endsWith(")" + face.descriptorString()));
+            });
+        }
+    }
+
+    private void read(CallChain method, ClassFile file, Predicate<Instruction> chosen) throws IOException {
         List<Instruction> body = file.body(method.method()).instructions();
         for (int at = 0; at < body.size(); at++) {
-            String breach = check(method, body, at);
+            String breach = chosen.test(body.get(at)) ? check(method, body, at) : null;
             if (breach != null) {
                 breaches.add(method + " " + breach + " ("
                         + Places.of(file, body.get(at).line()) + ")");
@@ -269,7 +292,7 @@ public final class Containment {
                 .orElseThrow();
         return switch (use.opcode()) {
             case Opcodes.GETSTATIC, Opcodes.GETFIELD ->
-                mayLoad(field) || (SharedAccess.isOnlyRead(body, at) && objects.shareElements(field.getGenericType()))
+                mayLoad(field) || isOnlyRead(body, at, field.getGenericType())
                         ? null
                         : "may change the shared object in " + FieldModel.name(field);
             default ->
@@ -280,6 +303,20 @@ public final class Containment {
                         ? null
                         : "assigns the shared field " + FieldModel.name(field);
         };
+    }
+
+    /** Returns whether a shared container is only read, and likewise any container that the code gets from it. */
+    private boolean isOnlyRead(List<Instruction> body, int at, Type type) {
+        if (!SharedAccess.isOnlyRead(body, at)) {
+            return false;
+        }
+        if (objects.shareElements(type)) {
+            return true;
+        }
+        Operand lookup = Operand.of(body, at).filter(Operand::first).orElse(null);
+        ClassFile.Use call = lookup == null ? null : lookup.user().use();
+        Type values = call != null && call.name().matches("get(OrDefault|First|Last)?") ? objects.valuesOf(type) : null;
+        return lookup != null && values != null && isOnlyRead(body, lookup.index(), values);
     }
 
     /** Adds the classes that code names for a codec, and those that it may keep in a field of type {@code Object}. */

@@ -61,6 +61,9 @@ public final class CopyObjects {
     /** The producers that run for the copy. */
     public final Set<Method> producers = new LinkedHashSet<>();
 
+    /** The hidden classes of the lambdas in constants. */
+    public final Set<Class<?>> lambdas = new LinkedHashSet<>();
+
     public final Set<Class<?>> beans;
     private final BeanContainer container;
     private final CodeWalk code;
@@ -78,7 +81,7 @@ public final class CopyObjects {
 
     /** Returns a number that changes whenever a set grows. */
     public int size() {
-        return Stream.of(all, shared, created, injected, decoded, opaque, implemented, producers)
+        return Stream.of(all, shared, created, injected, decoded, opaque, implemented, producers, lambdas)
                 .mapToInt(Set::size)
                 .sum();
     }
@@ -258,6 +261,9 @@ public final class CopyObjects {
                             .allMatch(each -> each instanceof Collection<?> elements
                                     && elements.stream().allMatch(element -> shareValue(element, depth + 1)));
         }
+        if (type.isHidden()) {
+            return shareLambda(value, depth);
+        }
         if (!shared.contains(type)
                 && hasVisibleFields(type)
                 && LocalFields.fields(type).stream().allMatch(field -> shareConstant(field, value, depth))
@@ -267,6 +273,32 @@ public final class CopyObjects {
             return true;
         }
         return shareClass(type);
+    }
+
+    /** A lambda shares what it has captured. The predicates of a pattern hold only that pattern. */
+    private boolean shareLambda(Object lambda, int depth) {
+        Class<?> host = hostOf(lambda.getClass()).orElse(Object.class);
+        if (!isRead(host)) {
+            return host == Pattern.class;
+        }
+        lambdas.add(lambda.getClass());
+        return Stream.of(lambda.getClass().getDeclaredFields()).allMatch(field -> shareConstant(field, lambda, depth));
+    }
+
+    /** Returns the class whose code has created a lambda; empty for any other hidden class. */
+    public static Optional<Class<?>> hostOf(Class<?> lambda) {
+        int end = lambda.getName().indexOf("$$Lambda");
+        return end < 0 ? Optional.empty() : Classes.load(lambda.getName().substring(0, end), lambda);
+    }
+
+    /** Returns the type of the values of a list or map of the JDK whose keys can be shared, or null. */
+    public @Nullable Type valuesOf(Type type) {
+        List<Type> parts = parts(type);
+        return Classes.isOfJdk(TypeVariables.erasure(type))
+                        && !parts.isEmpty()
+                        && parts.subList(0, parts.size() - 1).stream().allMatch(this::share)
+                ? parts.getLast()
+                : null;
     }
 
     public boolean isInjectionPoint(Field field) {

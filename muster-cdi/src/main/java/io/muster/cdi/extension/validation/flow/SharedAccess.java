@@ -81,6 +81,9 @@ public final class SharedAccess {
 
     /** Returns whether the container that an instruction pushes is only queried or copied, and then dropped. */
     public static boolean isOnlyRead(List<Instruction> code, int producer) {
+        if (isBoundToQuery(code, producer)) {
+            return true;
+        }
         Operand operand = Operand.of(code, producer).orElse(null);
         if (operand == null) {
             return false;
@@ -98,6 +101,23 @@ public final class SharedAccess {
             case "iterator" -> isOnlyIterated(code, operand.index() + 1);
             default -> QUERIES.matcher(call.name()).matches();
         };
+    }
+
+    /** Matches the code of a reference such as {@code OPEN::contains}, which first checks its receiver for null. */
+    private static boolean isBoundToQuery(List<Instruction> code, int producer) {
+        if (producer + 4 >= code.size()
+                || code.get(producer + 1).opcode() != Opcodes.DUP
+                || code.get(producer + 3).opcode() != Opcodes.POP) {
+            return false;
+        }
+        ClassFile.Use check = code.get(producer + 2).use();
+        ClassFile.Use target = code.get(producer + 4).lambda();
+        return check != null
+                && (check.owner() + "." + check.name()).equals("java/util/Objects.requireNonNull")
+                && target != null
+                && target.owner().startsWith("java/util/")
+                && target.opcode() != Opcodes.INVOKESTATIC
+                && QUERIES.matcher(target.name()).matches();
     }
 
     /** Returns whether an instruction stores an iterator in a variable that only a for-each loop could use. */

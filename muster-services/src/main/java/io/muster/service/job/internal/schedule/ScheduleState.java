@@ -1,6 +1,7 @@
 package io.muster.service.job.internal.schedule;
 
 import io.muster.codec.type.Added;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
@@ -11,6 +12,7 @@ import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.job.Overlap;
 import io.muster.service.job.StoredSchedules;
+import io.muster.service.schedule.internal.QuartzWeekdays;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.PartLogic;
 import io.muster.service.sharding.internal.PartTables;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -47,6 +50,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
     private final WaitingTurns turns;
     private final Table<String, Definition> definitions;
     private final Table<String, Progress> progress;
+    private final Set<String> ambiguous = new TreeSet<>();
     private final Timers<String> timers;
     private final Counter revisions;
     private final SkippedPeriods periods;
@@ -87,6 +91,11 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
                 new SkippedPeriods(tables.table("skipped", String.class, SkippedPeriods.Row.class, (name, row) -> 200));
         clock = tables.clock();
         definitions.index((name, before, after) -> {
+            if (after != null && QuartzWeekdays.isAmbiguous(after.times().cron())) {
+                ambiguous.add(name);
+            } else {
+                ambiguous.remove(name);
+            }
             if (before != null) {
                 targets.merge(before.target().type(), -1L, (one, other) -> one + other == 0 ? null : one + other);
                 names.remove(name);
@@ -338,6 +347,18 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
             Progress row = progress.require(name);
             store(name, periods.returns(name, row.cursor(), now, accepted) ? row.from(now) : row, context);
         }
+    }
+
+    /** Returns one problem for the schedules whose numbered weekdays an earlier version has accepted. */
+    List<Problem> ambiguityProblems() {
+        return ambiguous.isEmpty()
+                ? List.of()
+                : List.of(ProblemKind.NODE_WARNING.inCluster(
+                        "stored schedules with numbered weekdays",
+                        ServiceCodes.NUMERIC_WEEKDAY + " day 1 runs on Monday, but is Sunday in Quartz. Store them"
+                                + " again with the names of the days",
+                        ambiguous.size(),
+                        String.join(", ", ambiguous.stream().limit(10).toList())));
     }
 
     /** Returns a problem for each schedule that leaves out future occurrences because of a wrong clock. */

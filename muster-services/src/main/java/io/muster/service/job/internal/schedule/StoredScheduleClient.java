@@ -111,6 +111,8 @@ public final class StoredScheduleClient implements StoredSchedules {
         for (ShardId shard : client.layout().of(ShardId.DEFAULT_GROUP)) {
             findings.addIfHeld(
                     "schedules in " + shard.name(), () -> client.examine(shard, state -> state.clockProblems(now)));
+            findings.addIfHeld(
+                    "weekdays in " + shard.name(), () -> client.examine(shard, ScheduleState::ambiguityProblems));
         }
     }
 

@@ -3,17 +3,16 @@ package io.muster.service.workflow.internal.journal;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.MusterNode;
-import io.muster.codes.ServiceCodes;
 import io.muster.release.OpenWork;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
-import io.muster.service.internal.builds.Definition;
-import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.CodeVerification;
 import io.muster.service.workflow.internal.Ending;
+import io.muster.service.workflow.internal.RecordedArguments;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
 import io.muster.service.workflow.internal.journal.replay.DrySteps;
@@ -22,34 +21,31 @@ import io.muster.service.workflow.internal.journal.state.JournalQueries;
 import io.muster.service.workflow.internal.journal.state.JournalState;
 import io.muster.service.workflow.internal.journal.state.JournalTables;
 import io.muster.service.workflow.internal.journal.state.RunKey;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Replays the open executions without effects. With {@code muster.workflow.verify} it does so after the start, and
- * keeps this node from running a workflow until all its executions match.
- */
+/** Replays the open executions without effects, on request and for the {@link CodeVerification} of changed code. */
 public final class Verifier {
     private static final Duration AGAIN = Duration.ofSeconds(5);
     private static final Duration FIRST_LOOK = Duration.ofMillis(100);
-    private static final String PENDING = ServiceCodes.NOT_VERIFIED + " the open workflows have not been verified yet";
 
     private final JournalEngine engine;
     private final PartClient<JournalState, ?, ?> client;
     private final Host host;
-    private final boolean required;
+    private final CodeVerification verification;
     private final Driver driver;
-    private final Set<String> admitted = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable String mismatch = PENDING;
+    private volatile CompletableFuture<Boolean> nextVerdict = new CompletableFuture<>();
     private long notBefore;
 
     Verifier(JournalEngine engine, PartClient<JournalState, ?, ?> client) {
@@ -57,86 +53,72 @@ public final class Verifier {
         this.client = client;
         this.engine = engine;
         this.host = node.host();
-        this.required =
-                node.config().get(ServiceKeys.WORKFLOW_VERIFY) && !node.config().client();
+        this.verification = new CodeVerification(node.config(), engine.catalog(), "journal");
         this.driver = Driver.forUserCode(host, "muster-workflow-verify");
         this.notBefore = host.nanoTime();
     }
 
     void start() {
-        if (required) {
-            driver.start(this::step);
-        }
+        driver.start(this::step);
     }
 
     void stop() {
         driver.stop();
+        nextVerdict.complete(false);
     }
 
-    /** Returns whether this node may run the executions of a workflow. */
-    public boolean admits(String type) {
-        return !required || admitted.contains(type);
+    /** Returns whether this node may run the executions of a workflow. It waits briefly for the first verdict. */
+    public boolean admits(String type) throws InterruptedException {
+        CompletableFuture<Boolean> verdict = nextVerdict;
+        if (!verification.admits(type) && !verification.hasFailed()) {
+            driver.wake();
+            Waits.done(host, verdict, Driver.IDLE);
+        }
+        return verification.admits(type);
     }
 
     Optional<String> unready() {
-        if (!required) {
-            return Optional.empty();
-        }
-        String known = mismatch;
-        return Optional.ofNullable(
-                known == null && !admitted.containsAll(engine.catalog().names()) ? PENDING : known);
+        return verification.unready();
     }
 
     private Duration step() {
-        if (unready().isEmpty()) {
+        Set<String> pending = verification.pending();
+        if (pending.isEmpty()) {
             return Driver.IDLE;
         }
         if (engine.catalog().held() || Waits.left(host, notBefore).isPositive()) {
             return FIRST_LOOK;
         }
-        Set<String> clean = new TreeSet<>(engine.catalog().names());
-        List<WorkflowMismatch> first = new ArrayList<>();
-        // Parked executions are skipped, so that they do not block a deployment that fixes another one.
-        replayAll(List.of(WorkflowState.RUNNING, WorkflowState.WAITING), found -> {
-            if (found.warning() || hasNewerBuild(found.type())) {
-                return;
-            }
-            clean.remove(found.type());
-            if (first.isEmpty()) {
-                first.add(found);
-            }
-        });
-        admitted.addAll(clean);
-        String text = first.isEmpty()
-                ? null
-                : ServiceCodes.NOT_VERIFIED + " this node cannot replay workflow "
-                        + first.getFirst().type() + "/"
-                        + first.getFirst().key() + ": " + first.getFirst().difference()
-                        + ". Deploy code that matches, or terminate the execution";
-        if (text != null && !text.equals(mismatch)) {
-            Driver.LOG.log(Level.WARNING, text);
-        }
-        mismatch = text;
-        notBefore = Waits.deadline(host, text == null ? Duration.ZERO : AGAIN);
+        Map<String, WorkflowMismatch> stopping = new TreeMap<>();
+        // An execution that is parked, or that the code which ran it cannot replay, has failed without this deployment.
+        replayAll(
+                List.of(WorkflowState.RUNNING, WorkflowState.WAITING),
+                type -> pending.contains(type) && !stopping.containsKey(type),
+                (found, copy) -> {
+                    if (verification.stops(found) && !ranThisCode(found.type(), copy)) {
+                        stopping.put(found.type(), found);
+                    }
+                });
+        verification.conclude(pending, List.copyOf(stopping.values()));
+        notBefore = Waits.deadline(host, stopping.isEmpty() ? Duration.ZERO : AGAIN);
+        CompletableFuture<Boolean> awaited = nextVerdict;
+        nextVerdict = new CompletableFuture<>();
+        awaited.complete(true);
         return FIRST_LOOK;
     }
 
-    /**
-     * Returns whether a newer build of a workflow is known. A mismatch is then tolerated, so that it does not block a
-     * rollback. The executions of that build wait, and are reported.
-     */
-    private boolean hasNewerBuild(String type) {
-        return engine.catalog()
-                .waiting()
-                .builds()
-                .newer(Definition.workflow(type, 0))
-                .isPresent();
+    private boolean ranThisCode(String name, JournalTables.Copy copy) {
+        WorkflowType type = Objects.requireNonNull(engine.catalog().workflow(name));
+        List<RecordedArguments> calls = copy.slots().values().stream()
+                .flatMap(slot -> Stream.ofNullable(slot.arguments()))
+                .toList();
+        return !calls.isEmpty() && calls.stream().allMatch(call -> call.madeBy(type));
     }
 
     List<WorkflowMismatch> verify() {
         List<WorkflowMismatch> all = new ArrayList<>();
         List<WorkflowMismatch> warnings = new ArrayList<>();
-        replayAll(List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED), found -> {
+        replayAll(List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED), type -> true, (found, copy) -> {
             List<WorkflowMismatch> list = found.warning() ? warnings : all;
             if (list.size() < WorkflowEngine.MISMATCHES_MAX) {
                 list.add(found);
@@ -147,17 +129,18 @@ public final class Verifier {
         return all;
     }
 
-    private void replayAll(List<WorkflowState> states, Consumer<WorkflowMismatch> report) {
+    private void replayAll(List<WorkflowState> states, Predicate<String> types, BiConsumer<WorkflowMismatch, JournalTables.Copy> report) {
         for (ShardId shard : engine.shards()) {
             // One read for all states, so that an execution that changes its state is not missed.
             JournalQueries.Keys open = client.read(
                     shard, Consistency.LINEARIZABLE, JournalQueries.KEYS, new JournalQueries.States(states));
             for (RunKey key : Objects.requireNonNull(open).keys()) {
-                JournalTables.Copy copy = client.read(shard, Consistency.LOCAL, JournalQueries.COPY, key);
+                JournalTables.Copy copy =
+                        types.test(key.type()) ? client.read(shard, Consistency.LOCAL, JournalQueries.COPY, key) : null;
                 String difference = copy == null || copy.execution().state().closed() ? null : replay(key, copy, false);
                 if (copy != null && difference != null) {
                     report.accept(new WorkflowMismatch(
-                            key.type(), key.key(), copy.execution().state(), difference));
+                            key.type(), key.key(), copy.execution().state(), difference), copy);
                 }
             }
         }

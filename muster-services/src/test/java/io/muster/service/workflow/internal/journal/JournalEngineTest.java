@@ -147,6 +147,8 @@ class JournalEngineTest extends WorkflowEngineContract {
 
     @Test
     void anUnfinishedActivityDoesNotStartAgainBeforeTheStepsAfterItHaveMatched() {
+        // Otherwise the changed code would not be admitted.
+        properties.put("muster.preset", "development");
         start("k", (wf, work) -> {
             wf.start(() -> work.slow("old", 600_000));
             return wf.receive("go", String.class);
@@ -166,7 +168,6 @@ class JournalEngineTest extends WorkflowEngineContract {
 
     @Test
     void aMismatchKeepsANewNodeUnreadyAndAVersionAvoidsIt() throws Exception {
-        properties.put("muster.workflow.verify", "true");
         start("k", steps("a-"));
         pass(Duration.ofSeconds(3));
         assertEquals(Optional.empty(), workflows.unready());

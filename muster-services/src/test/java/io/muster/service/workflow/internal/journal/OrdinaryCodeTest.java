@@ -70,7 +70,6 @@ class OrdinaryCodeTest extends JournalFixture {
 
     @Test
     void changedCodeMayPassOtherArgumentsAndDrawsAWarning() throws Exception {
-        properties.put("muster.workflow.verify", "true");
         AtomicReference<List<String>> payees = new AtomicReference<>(List.of("ann", "bob", "cleo"));
         reach(start("k", payAll(payees)), WorkflowState.WAITING);
         payees.set(List.of("ANN", "BOB", "CLEO"));
