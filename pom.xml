@@ -35,7 +35,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
@@ -110,7 +110,7 @@
     <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.83.0</palantir-java-format.version>
 
-    <!-- Plugins: all pinned, because Maven 3.8 falls back to its own 2.x defaults. -->
+    <!-- Plugins: all pinned, so that a build does not change with the version of Maven. -->
     <archetype-plugin.version>3.4.1</archetype-plugin.version>
     <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
@@ -118,7 +118,6 @@
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <deploy-plugin.version>3.2.0</deploy-plugin.version>
-    <!-- 3.7.0 warns about the rule evaluateBeanshell. -->
     <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
     <install-plugin.version>3.2.0</install-plugin.version>
     <jacoco-plugin.version>0.8.16</jacoco-plugin.version>
@@ -130,7 +129,6 @@
     <source-plugin.version>3.4.0</source-plugin.version>
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <surefire-plugin.version>3.6.1</surefire-plugin.version>
-    <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
   </properties>
 
   <dependencyManagement>
@@ -318,11 +316,6 @@
             <showWarnings>true</showWarnings>
             <proc>none</proc>
             <compilerArgs>
-              <!-- The -J options apply if Maven is older than JDK 21 and forks javac. They repeat .mvn/jvm.config. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J-Xms512m</arg>
               <arg>-Xlint:${javac.lint}</arg>
               <arg>-Werror</arg>
             </compilerArgs>
@@ -336,49 +329,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>${enforcer-plugin.version}</version>
-        <dependencies>
-          <!-- Provides the JDK discovery for the rule a-jdk-is-there. -->
-          <dependency>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-toolchains-plugin</artifactId>
-            <version>${toolchains-plugin.version}</version>
-          </dependency>
-        </dependencies>
         <executions>
-          <!-- Before the toolchain is selected: that goal fails as well, but its message only refers to a toolchains.xml. -->
-          <execution>
-            <id>a-jdk-is-there</id>
-            <inherited>false</inherited>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <evaluateBeanshell>
-                  <condition><![CDATA[
-                    boolean found() {
-                      if (Runtime.version().feature() >= 21) {
-                        return true;
-                      }
-                      if (new java.io.File(System.getProperty("user.home"), ".m2/toolchains.xml").exists()) {
-                        return true;
-                      }
-                      discoverer = new org.apache.maven.plugins.toolchain.jdk.ToolchainDiscoverer();
-                      for (jdk : discoverer.discoverToolchains().getToolchains()) {
-                        version = jdk.getProvides().get("version").toString().split("[^0-9]")[0];
-                        if (Integer.parseInt(version) >= 21) {
-                          return true;
-                        }
-                      }
-                      return false;
-                    }
-                    found();
-                  ]]></condition>
-                  <message>Muster needs a JDK 21 or newer and found none: install one, or set JAVA_HOME to it.</message>
-                </evaluateBeanshell>
-              </rules>
-            </configuration>
-          </execution>
           <execution>
             <id>build-rules</id>
             <goals>
@@ -387,32 +338,15 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Muster needs a JDK 25 or newer: install one, and set JAVA_HOME to it.</message>
+                </requireJavaVersion>
                 <banDuplicatePomDependencyVersions/>
                 <dependencyConvergence/>
               </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!--
-        The JDK: the newest one >= 21 found on this machine compiles and runs the tests, whatever runs Maven itself.
-        No toolchains.xml and no environment variable is needed.
-      -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>${toolchains-plugin.version}</version>
-        <executions>
-          <execution>
-            <id>select-jdk</id>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[21,)</version>
             </configuration>
           </execution>
         </executions>
@@ -538,25 +472,6 @@
           </plugins>
         </pluginManagement>
         <plugins>
-          <plugin>
-            <artifactId>maven-enforcer-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>linters-can-run</id>
-                <goals>
-                  <goal>enforce</goal>
-                </goals>
-                <configuration>
-                  <rules>
-                    <requireJavaVersion>
-                      <version>[21,)</version>
-                      <message>The linters need Maven itself on a JDK 21 or newer: set JAVA_HOME to one, or run .ci/lint or .ci/run, which find it.</message>
-                    </requireJavaVersion>
-                  </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
           <!-- The linters run inside javac, which would not run on the classes of an earlier build. -->
           <plugin>
             <artifactId>maven-clean-plugin</artifactId>
