@@ -29,10 +29,10 @@ public final class CodeFingerprint {
     private static final String FORMERLY_OMITTED = "io\\.muster\\.(cdi\\.|service\\.(\\w+\\.)?)?[A-Z][\\w$]*";
 
     /** Caches the summaries softly, because the workflows of an application reach mostly the same classes. */
-    private static final ClassValue<SoftReference<Optional<Summary>>> SUMMARIES = new ClassValue<>() {
+    private static final ClassValue<SoftReference<Summary>> SUMMARIES = new ClassValue<>() {
         @Override
-        protected SoftReference<Optional<Summary>> computeValue(Class<?> type) {
-            return new SoftReference<>(summarize(type));
+        protected SoftReference<Summary> computeValue(Class<?> type) {
+            return new SoftReference<>(summarize(type).orElse(null));
         }
     };
 
@@ -139,8 +139,7 @@ public final class CodeFingerprint {
     }
 
     private static Optional<Summary> summaryOf(Class<?> type) {
-        Optional<Summary> known = SUMMARIES.get(type).get();
-        return known != null ? known : summarize(type);
+        return Optional.ofNullable(SUMMARIES.get(type).get()).or(() -> summarize(type));
     }
 
     private static Optional<Summary> summarize(Class<?> type) {
