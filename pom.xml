@@ -64,39 +64,40 @@
 
     <!-- Libraries. Why each one is here: src/site/markdown/decisions/0002-dependencies.md -->
     <jspecify.version>1.0.1</jspecify.version>
-    <msgpack.version>0.9.12</msgpack.version>
-    <jackson.version>2.23.0</jackson.version>
-    <yasson.version>3.0.4</yasson.version>
+    <msgpack.version>0.9.15</msgpack.version>
+    <jackson.version>2.23.1</jackson.version>
+    <yasson.version>3.0.5</yasson.version>
     <picocli.version>4.7.7</picocli.version>
-    <h2-mvstore.version>2.4.240</h2-mvstore.version>
+    <h2-mvstore.version>2.6.260</h2-mvstore.version>
     <postgresql.version>42.7.15</postgresql.version>
     <narayana.version>7.3.3.Final</narayana.version>
     <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
-    <temporal.version>1.38.0</temporal.version>
+    <temporal.version>1.42.0</temporal.version>
+    <protobuf.version>3.25.9</protobuf.version>
     <gson.version>2.15.0</gson.version>
     <cdi-api.version>4.0.1</cdi-api.version>
     <transaction-api.version>2.0.1</transaction-api.version>
     <ws-rs-api.version>3.1.0</ws-rs-api.version>
-    <microprofile-config.version>3.1</microprofile-config.version>
+    <microprofile-config.version>3.1.3</microprofile-config.version>
     <microprofile-context.version>1.3</microprofile-context.version>
-    <microprofile-health.version>4.0.1</microprofile-health.version>
+    <microprofile-health.version>4.0.2</microprofile-health.version>
     <microprofile-metrics.version>5.1.2</microprofile-metrics.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <jersey.version>3.1.10</jersey.version>
-    <mutiny.version>3.3.0</mutiny.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <jersey.version>3.1.12</jersey.version>
+    <mutiny.version>3.3.2</mutiny.version>
     <helidon.version>4.3.0</helidon.version>
-    <quarkus.version>3.33.2</quarkus.version>
+    <quarkus.version>4.0.2.1</quarkus.version>
 
     <!-- Libraries of the tests. -->
     <junit.version>6.1.3</junit.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <slf4j-nop.version>2.0.20</slf4j-nop.version>
     <jqwik.version>1.9.3</jqwik.version>
     <guava.version>33.8.0-jre</guava.version>
-    <commons-lang.version>3.21.0</commons-lang.version>
-    <validation-api.version>3.0.2</validation-api.version>
-    <fault-tolerance-api.version>4.0.2</fault-tolerance-api.version>
+    <commons-lang.version>3.22.0</commons-lang.version>
+    <validation-api.version>3.1.1</validation-api.version>
+    <fault-tolerance-api.version>4.1.2</fault-tolerance-api.version>
     <helidon-scheduling.version>4.1.6</helidon-scheduling.version>
     <jazzer.version>0.30.0</jazzer.version>
     <weld.version>5.1.2.Final</weld.version>
@@ -105,8 +106,8 @@
     <smallrye-health.version>4.3.0</smallrye-health.version>
 
     <!-- Linters and formatter. -->
-    <checkstyle.version>14.4.0</checkstyle.version>
-    <errorprone.version>2.53.0</errorprone.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.83.0</palantir-java-format.version>
 
@@ -118,7 +119,7 @@
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <deploy-plugin.version>3.2.0</deploy-plugin.version>
-    <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
     <install-plugin.version>3.2.0</install-plugin.version>
     <jacoco-plugin.version>0.8.16</jacoco-plugin.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
@@ -126,9 +127,9 @@
     <resources-plugin.version>3.5.0</resources-plugin.version>
     <shade-plugin.version>3.6.2</shade-plugin.version>
     <site-plugin.version>3.22.0</site-plugin.version>
-    <source-plugin.version>3.4.0</source-plugin.version>
-    <spotless-plugin.version>3.11.0</spotless-plugin.version>
-    <surefire-plugin.version>3.6.1</surefire-plugin.version>
+    <source-plugin.version>3.5.0</source-plugin.version>
+    <spotless-plugin.version>3.12.0</spotless-plugin.version>
+    <surefire-plugin.version>3.7.0</surefire-plugin.version>
   </properties>
 
   <dependencyManagement>

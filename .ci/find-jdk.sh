@@ -7,10 +7,10 @@ feature() {
     echo "${version:-0}"
 }
 
-# Prints JAVA_HOME if it is a JDK >= 21, otherwise the newest such JDK in the usual locations.
+# Prints JAVA_HOME if it is a JDK >= 25, otherwise the newest such JDK in the usual locations.
 find_jdk() {
-    local home best= newest=20 version
-    if [ -n "${JAVA_HOME:-}" ] && [ "$(feature "$JAVA_HOME")" -ge 21 ]; then
+    local home best= newest=24 version
+    if [ -n "${JAVA_HOME:-}" ] && [ "$(feature "$JAVA_HOME")" -ge 25 ]; then
         echo "$JAVA_HOME"
         return
     fi
@@ -20,7 +20,7 @@ find_jdk() {
         on_path=$(dirname "$(dirname "$(readlink -f "$on_path")")")
     fi
     shopt -s nullglob
-    # Variables such as JAVA_21_HOME and JAVA_HOME_21_X64, which CI services set.
+    # Variables such as JAVA_25_HOME and JAVA_HOME_25_X64, which CI services set.
     for home in $(compgen -e | grep -E '^(JAVA|JDK).*HOME' || true); do
         set -- "$@" "${!home}"
     done
@@ -38,11 +38,11 @@ find_jdk() {
     echo "$best"
 }
 
-# Exports JAVA_HOME as a JDK >= 21, or ends the script.
+# Exports JAVA_HOME as a JDK >= 25, or ends the script.
 use_jdk() {
     JAVA_HOME=$(find_jdk)
     if [ -z "$JAVA_HOME" ]; then
-        echo "Muster needs a JDK 21 or newer and found none: install one, or set JAVA_HOME to it." >&2
+        echo "Muster needs a JDK 25 or newer and found none: install one, or set JAVA_HOME to it." >&2
         exit 1
     fi
     export JAVA_HOME

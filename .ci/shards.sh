@@ -50,7 +50,7 @@ kube-controller-manager conda-forge's kubernetes-server
 kubectl conda-forge's kubernetes-client
 wine Debian's wine and wine64
 LIST
-    [ -f "${WINDOWS_JDK:-}/bin/java.exe" ] || echo "WINDOWS_JDK names no JDK: install conda-forge's openjdk=21 for win-64"
+    [ -f "${WINDOWS_JDK:-}/bin/java.exe" ] || echo "WINDOWS_JDK names no JDK: install conda-forge's openjdk=25 for win-64"
 }
 
 # Runs a shard. Further arguments go to Maven.

@@ -30,7 +30,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
 . "$root/.ci/find-jdk.sh"
 JAVA_HOME=$(find_jdk)
-[ -n "$JAVA_HOME" ] || { echo "Muster needs a JDK 21 or newer and found none: install one, or set JAVA_HOME to it." >&2; exit 1; }
+[ -n "$JAVA_HOME" ] || { echo "Muster needs a JDK 25 or newer and found none: install one, or set JAVA_HOME to it." >&2; exit 1; }
 export JAVA_HOME
 cd "$root"
 # Redisson and SOFAJRaft need different versions of Netty, so no class path has both.

@@ -27,6 +27,13 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - name: Install Maven 3.10
+        shell: bash
+        working-directory: ${{ runner.temp }}
+        run: |
+          mvn -q dependency:copy -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory=.
+          tar xf apache-maven-3.10.3-bin.tar.gz
+          echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v7
@@ -49,8 +56,15 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 21
+          java-version: 25
           cache: maven
+      - name: Install Maven 3.10
+        shell: bash
+        working-directory: ${{ runner.temp }}
+        run: |
+          mvn -q dependency:copy -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory=.
+          tar xf apache-maven-3.10.3-bin.tar.gz
+          echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
       - run: mvn --batch-mode verify
       - run: >-
           java config/cluster/LocalCluster.java muster-helidon-example/cluster.properties start &&

@@ -41,12 +41,16 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          # The last one becomes JAVA_HOME. Some application servers need 21.
-          java-version: |
-            21
-            25
+          java-version: 25
           cache: maven
-      - run: JDK21_HOME=$JAVA_HOME_21_X64 .ci/deep "$SHARD"
+      - name: Install Maven 3.10
+        shell: bash
+        working-directory: ${{ runner.temp }}
+        run: |
+          mvn -q dependency:copy -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory=.
+          tar xf apache-maven-3.10.3-bin.tar.gz
+          echo "$RUNNER_TEMP/apache-maven-3.10.3/bin" >>"$GITHUB_PATH"
+      - run: .ci/deep "$SHARD"
         env:
           SHARD: ${{ matrix.shard }}
       # .ci/run does not build these modules.

@@ -5,12 +5,10 @@ FROM eclipse-temurin:${JDK}-jre
 RUN useradd --uid 10001 --user-group muster && install -d -o muster -g muster /data
 COPY libs /app/libs
 COPY muster-helidon-example.jar /app/
-# From JDK 25 on, start one node and stop it again. The JVM then writes its AOT cache, which shortens later starts.
+# Start one node and stop it again. The JVM then writes its AOT cache, which shortens later starts.
 # The cached machine code stays unused, because the image may run on another processor.
 # This step runs in /bin/sh, because older Podman cannot choose another. Only the probe needs bash, for /dev/tcp.
 RUN set -e; \
-    touch /app/jvm.options; \
-    java -XX:+PrintFlagsFinal -version | grep AOTCacheOutput || exit 0; \
     timeout --foreground -s KILL 600 java -XX:AOTCacheOutput=/app/start.aot -Dserver.port=8080 \
         -Dmuster.data.dir=/app/training -jar /app/muster-helidon-example.jar & \
     node=$!; \

@@ -151,14 +151,6 @@
                   <version>${wildfly.version}</version>
                   <type>zip</type>
                 </artifactItem>
-                <!-- The development mode of Quarkus needs Maven 3.9, and this build may run on 3.8. -->
-                <artifactItem>
-                  <groupId>org.apache.maven</groupId>
-                  <artifactId>apache-maven</artifactId>
-                  <version>${dev-maven.version}</version>
-                  <classifier>bin</classifier>
-                  <type>zip</type>
-                </artifactItem>
               </artifactItems>
             </configuration>
           </execution>
@@ -171,13 +163,6 @@
             <configuration>
               <outputDirectory>${project.build.directory}/servers</outputDirectory>
               <artifactItems>
-                <artifactItem>
-                  <groupId>fish.payara.extras</groupId>
-                  <artifactId>payara-micro</artifactId>
-                  <version>${payara6.version}</version>
-                  <type>jar</type>
-                  <destFileName>payara-6.jar</destFileName>
-                </artifactItem>
                 <artifactItem>
                   <groupId>fish.payara.extras</groupId>
                   <artifactId>payara-micro</artifactId>
@@ -197,7 +182,6 @@
           <systemPropertyVariables>
             <project.version>${project.version}</project.version>
             <archetype-plugin.version>${archetype-plugin.version}</archetype-plugin.version>
-            <dev.maven>${project.build.directory}/servers/apache-maven-${dev-maven.version}/bin/mvn</dev.maven>
             <user.repository>${settings.localRepository}</user.repository>
           </systemPropertyVariables>
         </configuration>

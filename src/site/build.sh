@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the manual and the Javadoc as a static site in target/manual. It needs a JDK, Maven and Node.js 20.
+# Builds the manual and the Javadoc as a static site in target/manual. It needs a JDK, Maven and Node.js 26.
 #   build.sh --serve           also serves it on http://127.0.0.1:4173
 #   SITE_BASE=/muster/ ...     for a site that is not at the root of its host
 set -euo pipefail
@@ -7,8 +7,8 @@ cd "$(dirname "$0")/../.."
 # shellcheck source=.ci/find-jdk.sh
 . .ci/find-jdk.sh
 JAVA_HOME=$(find_jdk)
-[ -n "$JAVA_HOME" ] || { echo "Muster needs a JDK 21 or newer and found none: install one, or set JAVA_HOME to it." >&2; exit 1; }
-command -v npm >/dev/null || { echo "The site needs Node.js 20 or newer with npm: install it." >&2; exit 1; }
+[ -n "$JAVA_HOME" ] || { echo "Muster needs a JDK 25 or newer and found none: install one, or set JAVA_HOME to it." >&2; exit 1; }
+command -v npm >/dev/null || { echo "The site needs Node.js 26 or newer with npm: install it." >&2; exit 1; }
 export JAVA_HOME
 
 (cd src/site && npm ci --ignore-scripts --no-audit --no-fund && npx vitepress build)

@@ -89,7 +89,7 @@ class OneRoundTest {
         }
 
         @Replicated
-        public int warningList() {
+        public int list() {
             return rows.size();
         }
 
@@ -102,7 +102,7 @@ class OneRoundTest {
     @Test
     void aSettingIsAcceptedIfTheReleaseCoversIt() throws IOException {
         assertEquals(
-                List.of("warningList", "warningNode", "warningSupplier"),
+                List.of("warningNode", "warningSupplier"),
                 deploy(() -> Container.of(Limits.class)).stream()
                         .map(line -> line.split("[.(]", 3)[1])
                         .toList());

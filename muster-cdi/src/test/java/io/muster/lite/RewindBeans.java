@@ -361,7 +361,9 @@ final class RewindBeans {
         @Write
         public void write(Size size) {
             boolean allowed = NEXT.get(size).contains(Size.LARGE) && VALID.test("a");
-            sum += Plan.PRO.fee.applyAsInt(1) + Stream.of(size).filter(OPEN::contains).count() + (allowed ? 1 : 0);
+            sum += Plan.PRO.fee.applyAsInt(1)
+                    + Stream.of(size).filter(OPEN::contains).count()
+                    + (allowed ? 1 : 0);
         }
     }
 

@@ -193,7 +193,9 @@ final class ImportVerb implements Callable<Integer> {
             report.print(cli.output, dryRun);
             cli.output.note("muster: the import has broken off after it has written " + report.written() + " of "
                     + planned.written() + " entries, and perhaps those of one more request. Repeat it for the rest"
-                    + (begins == null ? "" : ". If elements of a list or queue are consumed meanwhile, delete their lines"));
+                    + (begins == null
+                            ? ""
+                            : ". If elements of a list or queue are consumed meanwhile, delete their lines"));
             throw e;
         }
     }
@@ -212,7 +214,9 @@ final class ImportVerb implements Callable<Integer> {
             }
         });
         // A node of the previous version reports neither sizes nor facts, and would refuse these parameters.
-        Operation.Call call = plannedBytes > 0 ? request("planned", plannedBytes) : begins == null ? request() : request("begins", begins);
+        Operation.Call call = plannedBytes > 0
+                ? request("planned", plannedBytes)
+                : begins == null ? request() : request("begins", begins);
         WriteRoutes.Imported result =
                 writes.sendPart(cli, call, WriteRoutes.Imported.class, number, Json.write(entries), onlyCompares);
         WriteRoutes.ImportFacts facts = result.facts();

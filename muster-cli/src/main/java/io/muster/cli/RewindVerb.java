@@ -102,7 +102,9 @@ final class RewindVerb implements Callable<Integer> {
     private Operation.Call present(Path past) throws IOException {
         String rewound = groupOf(past);
         // The export refuses a collection that has become empty.
-        return rewound.equals(COLLECTIONS) ? rewind("now") : Operation.EXPORT.with(export.unmasked, false, null, rewound);
+        return rewound.equals(COLLECTIONS)
+                ? rewind("now")
+                : Operation.EXPORT.with(export.unmasked, false, null, rewound);
     }
 
     private static String groupOf(Path export) throws IOException {
@@ -235,7 +237,8 @@ final class RewindVerb implements Callable<Integer> {
     }
 
     /** Copies an export. {@code edit} returns the text of an entry, or the empty string to leave it out. */
-    private long copy(Path lines, String inHead, BiFunction<String, Map<?, ?>, String> edit, Writer out) throws IOException {
+    private long copy(Path lines, String inHead, BiFunction<String, Map<?, ?>, String> edit, Writer out)
+            throws IOException {
         long entries = 0;
         try (BufferedReader in = Files.newBufferedReader(lines)) {
             out.write(in.readLine().replaceFirst(",\"entries\":\\d+}}$", inHead + "}}") + "\n");

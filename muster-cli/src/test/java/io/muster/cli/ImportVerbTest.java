@@ -278,7 +278,8 @@ class ImportVerbTest {
         String second = cluster.muster("collections", "export", "map");
         map.clear();
 
-        String said = cluster.muster(MusterCli.USAGE, "import", file(first + second)).err();
+        String said =
+                cluster.muster(MusterCli.USAGE, "import", file(first + second)).err();
         assertTrue(said.contains("line 5: line 2 gives [\"map\",\"a\"] another value"), said);
         said = cluster.muster(MusterCli.USAGE, "import", file(first.replaceAll("\\{\"end.*\n", "") + first))
                 .err();

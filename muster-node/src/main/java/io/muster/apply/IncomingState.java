@@ -83,7 +83,8 @@ final class IncomingState {
         boolean empty = precopyChunks.size() == 1 && precopyChunks.getFirst().size() == 1;
         precopy = empty
                 ? new StateTakeover.LoadedPrecopy(Precopy.Action::run, List.of())
-                : takeover(List.of()).loadPrecopy(ChunkBuffer.read(precopyChunks, onProgress), preparation.keepsFields());
+                : takeover(List.of())
+                        .loadPrecopy(ChunkBuffer.read(precopyChunks, onProgress), preparation.keepsFields());
         precopyFailed |= precopy == null;
     }
 

@@ -241,7 +241,8 @@ public final class StoredTypes {
                 case MapShape map -> {
                     Shape<?> key = map.key();
                     if (key instanceof EnumShape<?> keys) {
-                        keys.acceptedNames().forEach(name -> keyConstants.add(keys.type().getSimpleName() + "." + name));
+                        keys.acceptedNames()
+                                .forEach(name -> keyConstants.add(keys.type().getSimpleName() + "." + name));
                     }
                     yield add(StoredType.Kind.MAP, map.declared().getSimpleName(), key, map.inner());
                 }

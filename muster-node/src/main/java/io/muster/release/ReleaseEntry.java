@@ -80,8 +80,10 @@ public sealed interface ReleaseEntry {
                 numbers(out, 1, entry.member, entry.incarnation, entry.release);
                 out.string(entry.problem);
             }
-            case Seal entry -> numbers(out, 2, entry.after, entry.target, marked(entry.patienceMillis, entry.keepsFields));
-            case Prepare entry -> numbers(out, 2, ~entry.after, entry.target, marked(entry.patienceMillis, entry.keepsFields));
+            case Seal entry ->
+                numbers(out, 2, entry.after, entry.target, marked(entry.patienceMillis, entry.keepsFields));
+            case Prepare entry ->
+                numbers(out, 2, ~entry.after, entry.target, marked(entry.patienceMillis, entry.keepsFields));
             case Report entry -> numbers(out, 3, entry.seal, entry.member, entry.index);
             case Chunk entry -> {
                 numbers(out, 4, entry.seal, entry.attempt, entry.donor, entry.offset, entry.total);

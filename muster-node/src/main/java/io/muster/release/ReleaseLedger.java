@@ -287,7 +287,8 @@ public final class ReleaseLedger {
         return switch (entry) {
             case ReleaseEntry.Prepare prepare
             when stage() == SwitchStage.ACTIVE && prepare.after() == resolved && isOther(prepare.target()) ->
-                new Preparation(index, prepare.target(), prepare.patienceMillis(), prepare.keepsFields(), Switch.Base.NONE);
+                new Preparation(
+                        index, prepare.target(), prepare.patienceMillis(), prepare.keepsFields(), Switch.Base.NONE);
             case ReleaseEntry.Chunk chunk when open != null && chunk.seal() == open.index() -> open.after(chunk);
             case ReleaseEntry.Abort abort when open != null && abort.seal() == open.index() -> null;
             default -> open;

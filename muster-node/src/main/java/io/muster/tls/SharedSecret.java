@@ -1,6 +1,5 @@
 package io.muster.tls;
 
-import io.muster.config.JdkModules;
 import io.muster.platform.TextFiles;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -49,10 +48,6 @@ final class SharedSecret extends Credentials {
      * Derives credentials that authenticate this node with the first secret, and accept peers with any of the secrets.
      */
     static SharedSecret of(List<String> secrets) throws GeneralSecurityException {
-        if (Runtime.version().feature() == 21) {
-            // Later JDKs have Ed25519 in java.base.
-            JdkModules.require("a secret", "jdk.crypto.ec");
-        }
         List<KeyPair> pairs = new ArrayList<>();
         for (String secret : secrets) {
             pairs.add(derive(secret));

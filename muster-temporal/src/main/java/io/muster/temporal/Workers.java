@@ -84,7 +84,9 @@ final class Workers implements WorkflowRun.Listener {
 
     Optional<String> unready() {
         // An outage of Temporal must not take the nodes out of service. Their workers wait instead.
-        return factory != null || (unreachable && !verification.hasFailed()) ? Optional.empty() : verification.unready();
+        return factory != null || (unreachable && !verification.hasFailed())
+                ? Optional.empty()
+                : verification.unready();
     }
 
     private Duration step() {
@@ -217,8 +219,7 @@ final class Workers implements WorkflowRun.Listener {
                     warning.compareAndSet(null, WorkflowMismatch.WARNING + difference);
                 }
             });
-            for (ListCursors.Position name :
-                    executions.candidates(query.withState(WorkflowState.RUNNING))) {
+            for (ListCursors.Position name : executions.candidates(query.withState(WorkflowState.RUNNING))) {
                 warning.set(null);
                 executions
                         .find(name.type(), name.key())

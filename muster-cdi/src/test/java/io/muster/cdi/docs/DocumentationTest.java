@@ -90,7 +90,7 @@ class DocumentationTest {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();
         String classPath = out + File.pathSeparator + System.getProperty("java.class.path");
-        List<String> options = List.of("--release", "21", "-proc:none", "-d", out.toString(), "-cp", classPath);
+        List<String> options = List.of("--release", "25", "-proc:none", "-d", out.toString(), "-cp", classPath);
         List<JavaFileObject> units = List.of(new Block(type.group(1), code));
         boolean compiled =
                 compiler.getTask(messages, null, null, options, null, units).call();

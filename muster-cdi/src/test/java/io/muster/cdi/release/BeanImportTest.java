@@ -224,7 +224,9 @@ class BeanImportTest {
     void anOlderLineIsReadAsADeploymentReadsIt() {
         start(1, "off", Renovated.class);
         assertImport("Seat.bags is missing in the file", 1, SEAT);
-        assertEquals("{A1=Seat[holder=ann, bags=0]} [] []", cluster.on(1, Renovated.class).describe());
+        assertEquals(
+                "{A1=Seat[holder=ann, bags=0]} [] []",
+                cluster.on(1, Renovated.class).describe());
         assertImport("under two names", 1, SEAT.replace("}", ",\"holder\":\"bo\"}"));
     }
 
@@ -235,7 +237,8 @@ class BeanImportTest {
         assertImport("line 1: Hall has had @Migrate(2)", 1, seat);
         assertImport("follows migration 1", 1, seat + ",\"migration\":1");
         assertImport("Hall.lastId is @Dropped", 1, "\"field\":\"lastId\",\"value\":7", seat + ",\"migration\":2");
-        assertEquals("{A1=Seat[guest=ann, row=FRONT]}", cluster.on(1, Migrated.class).describe());
+        assertEquals(
+                "{A1=Seat[guest=ann, row=FRONT]}", cluster.on(1, Migrated.class).describe());
         String export = post(1, "export", "", "");
         assertTrue(export.contains("\"field\":\"seats\",\"migration\":2,"), export);
     }

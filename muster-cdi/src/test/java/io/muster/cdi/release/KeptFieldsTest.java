@@ -262,7 +262,8 @@ class KeptFieldsTest {
                         BeanCluster.GROUP,
                         Consistency.LINEARIZABLE,
                         BeanCluster.TIMEOUT,
-                        (beans, index) -> beans.getFirst().state().digest(beans.getFirst().instance()));
+                        (beans, index) ->
+                                beans.getFirst().state().digest(beans.getFirst().instance()));
     }
 
     private Priced.Hall priced() {

@@ -386,7 +386,8 @@ public final class Members {
         for (int i = 0; i < pairs; i++) {
             int expected = skipName(in, next);
             String name = expected < 0 ? in.string() : null;
-            int index = name == null ? expected : indexes.getOrDefault(in.exact() ? KeptMembers.unmarked(name) : name, -1);
+            int index =
+                    name == null ? expected : indexes.getOrDefault(in.exact() ? KeptMembers.unmarked(name) : name, -1);
             if (index < 0) {
                 if (removed != null && name != null) {
                     String plain = in.exact() ? KeptMembers.unmarked(name) : name;

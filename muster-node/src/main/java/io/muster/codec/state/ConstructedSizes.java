@@ -39,7 +39,9 @@ final class ConstructedSizes {
         List<String> lost = new ArrayList<>();
         lengths.forEach((field, length) -> {
             Object value = field.value(instance);
-            if (value != null && Array.getLength(value) != length && !absent.contains(field.names().current())) {
+            if (value != null
+                    && Array.getLength(value) != length
+                    && !absent.contains(field.names().current())) {
                 lost.add(Losses.ofLength(length, field.id()));
             }
         });

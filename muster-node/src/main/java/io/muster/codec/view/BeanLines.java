@@ -32,10 +32,10 @@ public final class BeanLines implements JsonLines.Part {
         BeanLines lines = new BeanLines();
         for (Map.Entry<String, FieldView> field : bean.fields().entrySet()) {
             String source = String.join(
-                    ",",
-                    JsonLines.source("bean", bean.name()),
-                    JsonLines.source("group", group),
-                    JsonLines.source("field", field.getKey()))
+                            ",",
+                            JsonLines.source("bean", bean.name()),
+                            JsonLines.source("group", group),
+                            JsonLines.source("field", field.getKey()))
                     + (bean.migration() == 0 ? "" : ",\"migration\":" + bean.migration());
             Inexactness reason = bean.inexactness(field.getValue(), shared);
             try {

@@ -94,7 +94,9 @@ final class JsonInput {
             case SumShape sum -> variant(sum, tree, path);
             case EnumShape<?> constants -> {
                 Object former = LineAdaptation.isOpen() ? constants.find(String.valueOf(tree)) : null;
-                yield former != null ? former : choose(List.of(constants.type().getEnumConstants()), Enum::name, tree, path);
+                yield former != null
+                        ? former
+                        : choose(List.of(constants.type().getEnumConstants()), Enum::name, tree, path);
             }
             case AtomicShape atomic -> {
                 Object content = Objects.requireNonNull(value(atomic.inner(), tree, path));
@@ -262,7 +264,8 @@ final class JsonInput {
         Class<?> type = sum.variants().keySet().stream()
                 .filter(each -> LineAdaptation.accepted(StoredNames.of(each)).contains(String.valueOf(named)))
                 .findFirst()
-                .orElseGet(() -> choose(sum.variants().keySet(), Class::getSimpleName, named, path + "." + JsonView.TYPE));
+                .orElseGet(
+                        () -> choose(sum.variants().keySet(), Class::getSimpleName, named, path + "." + JsonView.TYPE));
         boolean bare = body.size() == 1 && body.containsKey(JsonView.VALUE);
         return value(Objects.requireNonNull(sum.variants().get(type)), bare ? body.get(JsonView.VALUE) : body, path);
     }

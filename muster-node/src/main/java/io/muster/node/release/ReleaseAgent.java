@@ -330,7 +330,8 @@ final class ReleaseAgent implements ReleasedState.Observer {
         if (!health.prepares(view) || areReplicasGone()) {
             seal(view);
         } else if (!group.activePeers().isEmpty() && hasBackedOff(view.ledger().aborts() + abandoned)) {
-            propose(new ReleaseEntry.Prepare(view.ledger().resolved(), group.own(), patience(view), group.keepsFields(view)));
+            propose(new ReleaseEntry.Prepare(
+                    view.ledger().resolved(), group.own(), patience(view), group.keepsFields(view)));
         }
     }
 
@@ -340,7 +341,8 @@ final class ReleaseAgent implements ReleasedState.Observer {
 
     private void seal(ReleaseView view) {
         if (view.ledger().preparation() != null || hasBackedOff(view.ledger().aborts())) {
-            propose(new ReleaseEntry.Seal(view.ledger().resolved(), group.own(), patience(view), group.keepsFields(view)));
+            propose(new ReleaseEntry.Seal(
+                    view.ledger().resolved(), group.own(), patience(view), group.keepsFields(view)));
         }
     }
 

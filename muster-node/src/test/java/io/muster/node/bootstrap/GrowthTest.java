@@ -93,7 +93,8 @@ class GrowthTest extends WithCluster {
             assertEquals(0, node.status().lastIndex());
         }
         cluster.stop(0);
-        assertThrows(MusterException.class, () -> wiped.getFirst().write("lost", WriteOptions.of(Duration.ofSeconds(2))));
+        assertThrows(
+                MusterException.class, () -> wiped.getFirst().write("lost", WriteOptions.of(Duration.ofSeconds(2))));
         wiped.forEach(node -> assertEquals(0, node.status().lastIndex()));
     }
 

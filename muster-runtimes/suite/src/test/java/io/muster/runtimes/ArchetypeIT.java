@@ -119,8 +119,7 @@ class ArchetypeIT {
         try (FreePort http = FreePort.lease()) {
             Process dev = start(
                     project,
-                    "sh",
-                    System.getProperty("dev.maven"),
+                    "mvn",
                     "-B",
                     "quarkus:dev",
                     "-Ddebug=false",
@@ -240,7 +239,6 @@ class ArchetypeIT {
 
     private static Process start(Path in, String... command) throws IOException {
         // The script calls Maven too, and this file gives it the same options.
-        // Its paths are relative, because Maven 3.8 splits the file at each space.
         Path base = in.relativize(directory);
         Files.writeString(
                 Files.createDirectories(in.resolve(".mvn")).resolve("maven.config"),

@@ -126,17 +126,6 @@ enum Platform {
             Files.writeString(server.directory().resolve("deployments/ROOT.war.dodeploy"), "");
         }
     },
-    PAYARA_6 {
-        @Override
-        List<String> command(Server server) throws IOException {
-            return payara(server, "payara-6.jar");
-        }
-
-        @Override
-        void redeploy(Server server) throws IOException {
-            Files.writeString(server.directory().resolve("shop/.reload"), "");
-        }
-    },
     PAYARA_7 {
         @Override
         List<String> command(Server server) throws IOException {

@@ -21,7 +21,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /** Runs the same application on three nodes of each runtime. Their output stays in {@code target/runs}. */
@@ -60,26 +59,14 @@ class RuntimesIT {
     }
 
     @Test
-    void payara6() throws IOException {
-        run(Platform.PAYARA_6, jdk21());
-        redeploy(Platform.PAYARA_6);
-    }
-
-    @Test
     void payara7() throws IOException {
         run(Platform.PAYARA_7, THIS_JDK);
         redeploy(Platform.PAYARA_7);
     }
 
     @Test
-    void weldOnJdk21() throws IOException {
-        run(Platform.WELD, jdk21());
-    }
-
-    private static Path jdk21() {
-        String home = Runtime.version().feature() == 21 ? THIS_JDK.toString() : System.getenv("JDK21_HOME");
-        Assumptions.assumeTrue(home != null, "set JDK21_HOME to a JDK 21");
-        return Path.of(home);
+    void weld() throws IOException {
+        run(Platform.WELD, THIS_JDK);
     }
 
     private void run(Platform runtime, Path jdk) throws IOException {
@@ -105,7 +92,7 @@ class RuntimesIT {
                 namespace();
                 visits(one, two);
             }
-            case LIBERTY, PAYARA_6, PAYARA_7 -> {
+            case LIBERTY, PAYARA_7 -> {
                 namespace();
                 adoptedTimer();
                 visits(one, two);

@@ -11,13 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a program in a JVM of its own, without flags that open the JDK; on the JDK in JDK21_HOME if that is set. */
+/** Runs a program in a JVM of its own, without flags that open the JDK. */
 final class OtherJvm {
     private OtherJvm() {}
 
     /** Returns the exit code and, after a blank, the output. Classes in the directory come first. */
     static String run(Path directory, Class<?> program, String... args) throws IOException, InterruptedException {
-        String home = System.getenv().getOrDefault("JDK21_HOME", System.getProperty("java.home"));
+        String home = System.getProperty("java.home");
         return run(directory, home, List.of(), program, args);
     }
 

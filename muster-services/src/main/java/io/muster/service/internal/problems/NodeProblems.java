@@ -147,7 +147,8 @@ final class NodeProblems {
                 && !node.config().membership().join()
                 && node.config().membership().votes()
                 && peers.list().size() <= 1
-                && peers.list().stream().allMatch(peer -> peer.id() == null || node.id().equals(peer.id()));
+                && peers.list().stream()
+                        .allMatch(peer -> peer.id() == null || node.id().equals(peer.id()));
     }
 
     /** Returns the problems in the group statuses of one node, which need not be this node. */

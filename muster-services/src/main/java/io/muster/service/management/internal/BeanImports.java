@@ -30,7 +30,11 @@ final class BeanImports implements ImportTarget<byte[]> {
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Found(
-            StateField field, int migration, FieldImport lines, StateObject.Importer importer, byte @Nullable [] initial) {}
+            StateField field,
+            int migration,
+            FieldImport lines,
+            StateObject.Importer importer,
+            byte @Nullable [] initial) {}
 
     private BeanImports(MusterNode node, String group, String bean, Found found, Duration timeout) {
         this.node = node;
@@ -51,7 +55,8 @@ final class BeanImports implements ImportTarget<byte[]> {
         });
     }
 
-    private static <T> T read(MusterNode node, String group, String bean, Duration timeout, Function<StateObject, T> query) {
+    private static <T> T read(
+            MusterNode node, String group, String bean, Duration timeout, Function<StateObject, T> query) {
         return ReplicaAccess.of(node.administration())
                 .orElseThrow()
                 .read(
@@ -107,7 +112,8 @@ final class BeanImports implements ImportTarget<byte[]> {
         }
         if (commands == null) {
             var merge = new ProbeScope().run(() -> found.lines.parse(entries));
-            return read(node, group, bean, timeout, object -> merge.plan(object.instance(), overwrite).outcomes());
+            return read(node, group, bean, timeout, object -> merge.plan(object.instance(), overwrite)
+                    .outcomes());
         }
         byte[] command = found.importer.command(found.field, overwrite, entries);
         return found.importer.outcomes(

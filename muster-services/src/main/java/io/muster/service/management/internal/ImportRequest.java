@@ -171,7 +171,10 @@ final class ImportRequest {
         List<String> before = builds.latestNote(UNFINISHED);
         List<String> now = new ArrayList<>(before);
         in.optional("ends").ifPresent(now::remove);
-        in.optional("begins").map(id -> Names.shown(id, 40)).filter(id -> !now.contains(id)).ifPresent(now::add);
+        in.optional("begins")
+                .map(id -> Names.shown(id, 40))
+                .filter(id -> !now.contains(id))
+                .ifPresent(now::add);
         if (!in.flag("dryRun") && !now.equals(before)) {
             builds.replaceNote(UNFINISHED, now.subList(Math.max(0, now.size() - UNFINISHED_MAX), now.size()));
         }

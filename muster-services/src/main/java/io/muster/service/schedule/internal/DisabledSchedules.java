@@ -75,7 +75,10 @@ final class DisabledSchedules {
     }
 
     private boolean isStoredAsOn(String name) {
-        return state.tasks().progress(name).filter(row -> !row.times().equals(OFF)).isPresent();
+        return state.tasks()
+                .progress(name)
+                .filter(row -> !row.times().equals(OFF))
+                .isPresent();
     }
 
     private boolean isVacant(String name) {
@@ -98,7 +101,8 @@ final class DisabledSchedules {
     private void switchOff(Tenure tenure) throws InterruptedException {
         String name = tenure.hold().name();
         long token = tenure.hold().token();
-        TaskTable.Progress progress = group.read(() -> state.tasks().progress(name)).orElse(null);
+        TaskTable.Progress progress =
+                group.read(() -> state.tasks().progress(name)).orElse(null);
         if (progress != null && isOffEverywhere(name)) {
             TaskCommand.Run run = progress.running();
             if (run != null) {

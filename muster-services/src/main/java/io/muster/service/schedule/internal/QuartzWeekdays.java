@@ -35,7 +35,8 @@ public final class QuartzWeekdays {
 
     /** Returns whether {@link #check} would refuse a stored cron expression. */
     public static boolean isAmbiguous(String expression) {
-        return expression.contains("?") && isAmbiguous(FORM.matcher("cron " + expression.strip().replaceAll("\\s+", " ")));
+        return expression.contains("?")
+                && isAmbiguous(FORM.matcher("cron " + expression.strip().replaceAll("\\s+", " ")));
     }
 
     private static boolean isAmbiguous(Matcher form) {

@@ -118,18 +118,24 @@ public final class Verifier {
     List<WorkflowMismatch> verify() {
         List<WorkflowMismatch> all = new ArrayList<>();
         List<WorkflowMismatch> warnings = new ArrayList<>();
-        replayAll(List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED), type -> true, (found, copy) -> {
-            List<WorkflowMismatch> list = found.warning() ? warnings : all;
-            if (list.size() < WorkflowEngine.MISMATCHES_MAX) {
-                list.add(found);
-            }
-        });
+        replayAll(
+                List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED),
+                type -> true,
+                (found, copy) -> {
+                    List<WorkflowMismatch> list = found.warning() ? warnings : all;
+                    if (list.size() < WorkflowEngine.MISMATCHES_MAX) {
+                        list.add(found);
+                    }
+                });
         // Warnings get only the room that is left in the result, so that they displace no real mismatch.
         all.addAll(warnings.subList(0, Math.min(warnings.size(), WorkflowEngine.MISMATCHES_MAX - all.size())));
         return all;
     }
 
-    private void replayAll(List<WorkflowState> states, Predicate<String> types, BiConsumer<WorkflowMismatch, JournalTables.Copy> report) {
+    private void replayAll(
+            List<WorkflowState> states,
+            Predicate<String> types,
+            BiConsumer<WorkflowMismatch, JournalTables.Copy> report) {
         for (ShardId shard : engine.shards()) {
             // One read for all states, so that an execution that changes its state is not missed.
             JournalQueries.Keys open = client.read(
@@ -139,8 +145,10 @@ public final class Verifier {
                         types.test(key.type()) ? client.read(shard, Consistency.LOCAL, JournalQueries.COPY, key) : null;
                 String difference = copy == null || copy.execution().state().closed() ? null : replay(key, copy, false);
                 if (copy != null && difference != null) {
-                    report.accept(new WorkflowMismatch(
-                            key.type(), key.key(), copy.execution().state(), difference), copy);
+                    report.accept(
+                            new WorkflowMismatch(
+                                    key.type(), key.key(), copy.execution().state(), difference),
+                            copy);
                 }
             }
         }
