@@ -12,7 +12,6 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import jakarta.json.Json;
 import jakarta.json.JsonArrayBuilder;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonValue;
@@ -142,9 +141,9 @@ public class OrderResource {
     @GET
     @Path("/{id}/history")
     public Response history(@PathParam("id") String id) {
-        JsonArrayBuilder steps = Json.createArrayBuilder();
+        JsonArrayBuilder steps = Rest.JSON.createArrayBuilder();
         for (HistoryEntry step : order(id).history()) {
-            steps.add(Json.createObjectBuilder()
+            steps.add(Rest.JSON.createObjectBuilder()
                     .add("slot", step.slot())
                     .add("kind", step.kind().name())
                     .add("name", step.name())

@@ -3,11 +3,11 @@ package io.muster.example;
 import io.muster.Consistency;
 import io.muster.cdi.CallOptions;
 import io.muster.service.lock.Holder;
-import jakarta.json.Json;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;
+import jakarta.json.spi.JsonProvider;
 import jakarta.ws.rs.BadRequestException;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
@@ -23,11 +23,14 @@ final class Rest {
     /** Parsed JSON can take many times the heap of its text, so the limit of a body's size is not enough. */
     private static final int JSON_TOKENS_MAX = 10_000;
 
+    /** The static methods of {@code jakarta.json.Json} search all jars for this provider at each call. */
+    static final JsonProvider JSON = JsonProvider.provider();
+
     private Rest() {}
 
     /** Builds a response with a JSON object from alternating names and values. */
     static Response json(int status, @Nullable Object... namesAndValues) {
-        var body = Json.createObjectBuilder();
+        var body = JSON.createObjectBuilder();
         for (int i = 0; i < namesAndValues.length; i += 2) {
             body.add(String.valueOf(namesAndValues[i]), value(namesAndValues[i + 1]));
         }
@@ -41,8 +44,8 @@ final class Rest {
         return switch (value) {
             case null -> JsonValue.NULL;
             case Boolean bool -> bool ? JsonValue.TRUE : JsonValue.FALSE;
-            case Long number -> Json.createValue(number);
-            default -> Json.createValue(value.toString());
+            case Long number -> JSON.createValue(number);
+            default -> JSON.createValue(value.toString());
         };
     }
 
@@ -113,8 +116,8 @@ final class Rest {
 
     static JsonObject body(@Nullable String text) {
         String json = text == null ? "" : text;
-        try (var parser = Json.createParser(new StringReader(json));
-                var reader = Json.createReader(new StringReader(json))) {
+        try (var parser = JSON.createParser(new StringReader(json));
+                var reader = JSON.createReader(new StringReader(json))) {
             for (int tokens = 0; tokens < JSON_TOKENS_MAX && parser.hasNext(); tokens++) {
                 parser.next();
             }

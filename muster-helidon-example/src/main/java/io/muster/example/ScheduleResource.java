@@ -4,7 +4,6 @@ import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.RunRecord;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import jakarta.json.Json;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
@@ -38,9 +37,9 @@ public class ScheduleResource {
     @GET
     @Path("records")
     public Response records(@PathParam("name") String name) {
-        var records = Json.createArrayBuilder();
+        var records = Rest.JSON.createArrayBuilder();
         for (RunRecord record : Rest.checked(() -> schedules.records(name))) {
-            records.add(Json.createObjectBuilder()
+            records.add(Rest.JSON.createObjectBuilder()
                     .add("from", record.from().toEpochMilli())
                     .add("to", record.to().toEpochMilli())
                     .add("count", record.count())

@@ -6,7 +6,6 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
-import jakarta.json.Json;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.URI;
@@ -94,7 +93,7 @@ public class Sink {
      * wait, so the caller always learns whether its token was stale.
      */
     int send(Effect effect) {
-        String body = Json.createObjectBuilder()
+        String body = Rest.JSON.createObjectBuilder()
                 .add("kind", effect.kind())
                 .add("name", effect.name())
                 .add("node", node)

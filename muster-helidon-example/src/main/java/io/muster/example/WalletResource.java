@@ -5,7 +5,6 @@ import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.StoredMessage;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
@@ -94,9 +93,9 @@ public class WalletResource {
     @GET
     @Path("/dead-letters")
     public Response deadLetters(@PathParam("id") String id) {
-        var letters = Json.createArrayBuilder();
+        var letters = Rest.JSON.createArrayBuilder();
         for (StoredMessage letter : Rest.checked(() -> wallets.deadLetters(id))) {
-            letters.add(Json.createObjectBuilder()
+            letters.add(Rest.JSON.createObjectBuilder()
                     .add("messageId", letter.messageId())
                     .add("ref", String.valueOf(wallets.arguments(letter).getLast()))
                     .add("deliveries", letter.deliveries()));

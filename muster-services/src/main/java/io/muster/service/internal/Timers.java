@@ -58,7 +58,12 @@ public final class Timers<K> {
     /** Like the other {@code set}. A timer for a {@code timeOfDay} moves with the {@link GroupClock}. */
     public void set(K key, Instant time, boolean timeOfDay) {
         Due due = new Due(time.plusNanos(999_999).toEpochMilli(), order.next(), timeOfDay);
+        Due old = table.find(key);
         table.put(key, due);
+        if (old != null && old.time() <= due.time()) {
+            // The driver already wakes for the old time.
+            return;
+        }
         Due before = queue.lowerKey(due);
         earlier |= before == null || (isFirstCoarse() && before.equals(queue.firstKey()));
     }

@@ -21,6 +21,7 @@ final class ClosedSizes {
      */
     private final TreeMap<Long, Sum> young = new TreeMap<>();
 
+    private final Sum allYoung = new Sum();
     private final Map<String, Sum> failures = new HashMap<>();
     private final Map<String, Sum> oldByType = new HashMap<>();
     private long firstYoungSecond;
@@ -34,6 +35,10 @@ final class ClosedSizes {
         void add(long moreIndex, long moreBody) {
             index += moreIndex;
             body += moreBody;
+        }
+
+        void subtract(Sum other) {
+            add(-other.index, -other.body);
         }
 
         long weight(long allowance) {
@@ -63,9 +68,10 @@ final class ClosedSizes {
         long second = entry.closed() / 1000;
         if (second >= firstYoungSecond) {
             young.computeIfAbsent(second, none -> new Sum()).add(sign * freed, sign * slim);
+            allYoung.add(sign * freed, sign * slim);
             firstYoungSecond = Math.max(firstYoungSecond, second - Eviction.RESULT_MILLIS / 1000 - 1);
             while (young.firstKey() < firstYoungSecond) {
-                young.pollFirstEntry();
+                allYoung.subtract(young.pollFirstEntry().getValue());
             }
         }
     }
@@ -106,7 +112,9 @@ final class ClosedSizes {
     long evictable(long allowance, long now) {
         Sum left = new Sum();
         left.add(all.index - evictable.index, all.body - evictable.body);
-        young.tailMap((now - Eviction.RESULT_MILLIS) / 1000).values().forEach(sum -> left.add(sum.index, sum.body));
+        left.add(allYoung.index, allYoung.body);
+        // Under load, almost all seconds are still young, so this visits few.
+        young.headMap((now - Eviction.RESULT_MILLIS) / 1000).values().forEach(left::subtract);
         return all.weight(allowance) - left.weight(allowance);
     }
 
