@@ -51,9 +51,14 @@ public final class LocalCluster {
     private static final boolean WINDOWS = File.separatorChar == '\\';
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
+    private static final Pattern MESSAGE = Pattern.compile("MUSTER-\\d{4}.*");
 
     private final Properties settings = new Properties();
     private final Map<String, Process> started = new ConcurrentHashMap<>();
+
+    /** The number of bytes in each node's log that are from earlier runs, or that have been searched for messages. */
+    private final Map<String, Long> searched = new ConcurrentHashMap<>();
+
     private final int httpBase = port("HTTP_BASE", 8080);
     private final int clusterBase = port("CLUSTER_BASE", 9992);
     private final Path project;
@@ -305,11 +310,12 @@ public final class LocalCluster {
         for (String word : setting("launch").split(" +", -1)) {
             command.add(command.getLast().equals("-cp") ? word.replace(":", File.pathSeparator) : word);
         }
+        File log = data.resolve(name + ".log").toFile();
+        searched.put(name, log.length());
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(project.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        data.resolve(name + ".log").toFile()));
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log));
         builder.environment().put("MUSTER_MANAGEMENT_ADMIN_TOKEN", token());
         Process process = builder.start();
         started.put(name, process);
@@ -333,7 +339,24 @@ public final class LocalCluster {
                                 : " exited; see ")
                         + log);
             }
+            printNewMessages();
             Thread.sleep(200);
+        }
+    }
+
+    /** Prints the lines with an error code that the started nodes have logged, which say why a node is not ready. */
+    private void printNewMessages() throws IOException {
+        for (String name : searched.keySet()) {
+            try (InputStream log = Files.newInputStream(data.resolve(name + ".log"))) {
+                long from = searched.get(name);
+                // Latin-1 has one character for each byte, so the length of the whole lines is an offset.
+                String added = new String(log.skip(from) == from ? log.readAllBytes() : new byte[0], StandardCharsets.ISO_8859_1);
+                byte[] lines = added.substring(0, added.lastIndexOf('\n') + 1).getBytes(StandardCharsets.ISO_8859_1);
+                searched.put(name, from + lines.length);
+                MESSAGE.matcher(new String(lines, StandardCharsets.UTF_8))
+                        .results()
+                        .forEach(message -> System.err.println(name + ": " + message.group()));
+            }
         }
     }
 

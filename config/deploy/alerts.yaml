@@ -3,6 +3,16 @@
 groups:
   - name: muster
     rules:
+      # A node that is down has no metrics. The second part selects the jobs that scrape Muster.
+      - alert: MusterNodeDown
+        expr: up == 0 and on (job) max by (job) (max_over_time(muster_problems{kind="node-absent"}[7d]))
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}. Start the node, or repair the network."
+          remedy: problems.md#node-absent
+
       - alert: MusterNoLeader
         expr: max by (job, group) (muster_raft_is_leader) < 1
         for: 1m
@@ -13,12 +23,12 @@ groups:
           remedy: problems.md#no-quorum
 
       - alert: MusterMemberUnreachable
-        expr: muster_members_healthy < on (job, instance) max by (job, instance) (muster_raft_voters)
+        expr: muster_problems{kind="node-absent"} > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} does not reach all voters. Check the network and stopped nodes."
+          summary: "{{ $labels.instance }} does not reach all members. Check the network and stopped nodes."
           remedy: problems.md#node-absent
 
       - alert: MusterReplicasDiverged

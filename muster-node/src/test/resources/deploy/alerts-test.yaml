@@ -5,10 +5,8 @@ tests:
     input_series:
       - series: 'muster_raft_is_leader{job="stock",instance="n1"}'
         values: 0x30
-      - series: 'muster_members_healthy{job="stock",instance="n1"}'
-        values: 2x30
-      - series: 'muster_raft_voters{job="stock",instance="n1"}'
-        values: 3x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="node-absent"}'
+        values: 1x30
       - series: 'muster_apply_stops_total{job="stock",instance="n1"}'
         values: 0+1x30
       - series: 'muster_forked_write{job="stock",instance="n1"}'
@@ -141,10 +139,13 @@ tests:
     input_series:
       - series: 'muster_raft_is_leader{job="stock",instance="n1"}'
         values: 1x30
-      - series: 'muster_members_healthy{job="stock",instance="n1"}'
-        values: 3x30
-      - series: 'muster_raft_voters{job="stock",instance="n1"}'
-        values: 3x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="node-absent"}'
+        values: 0x30
+      - series: 'up{job="stock",instance="n1"}'
+        values: 1x30
+      # Another program is down.
+      - series: 'up{job="mail",instance="m1"}'
+        values: 0x30
       - series: 'muster_diverged{job="stock",instance="n1"}'
         values: 0x30
       - series: 'muster_raft_commit_index{job="stock",instance="n1"}'
@@ -216,3 +217,15 @@ tests:
       - expr: ALERTS
         eval_time: 20m
         exp_samples: []
+  # All nodes are down, so no metric of Muster is current.
+  - interval: 1m
+    input_series:
+      - series: 'muster_problems{job="stock",instance="n1",kind="node-absent"}'
+        values: 0 0 stale
+      - series: 'up{job="stock",instance="n1"}'
+        values: 1 1 0x30
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="MusterNodeDown"}', value: 1}

@@ -13,6 +13,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +97,15 @@ final class Launcher {
     /** Returns a client of a member, or with 11 of the first client. */
     NodeClient http(int node) {
         return new NodeClient(base + node, Timeouts.seconds(30));
+    }
+
+    /** Makes the first node wait for a second one, which is never started. */
+    void listAnAbsentPeer() throws IOException {
+        String peers = "n1=127.0.0.1:" + (base + 4) + ",n2=127.0.0.1:" + (base + 5);
+        Files.writeString(
+                directory.resolve("cluster.properties"),
+                "launch=-Dmuster.peers=" + peers + " -jar muster-helidon-example.jar\n",
+                StandardOpenOption.APPEND);
     }
 
     Path data() {

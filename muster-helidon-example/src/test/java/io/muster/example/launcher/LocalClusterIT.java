@@ -59,4 +59,22 @@ class LocalClusterIT {
         assertEquals(Answer.NOT_SENT, launcher.http(1).get("/health/ready").code());
         assertTrue(launcher.run("start").end(1).contains("belongs to a cluster of 2 nodes"));
     }
+
+    @Test
+    void aStartPrintsWhyANodeIsNotReady(@TempDir Path directory) throws Exception {
+        Launcher launcher = new Launcher(
+                directory,
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()),
+                Map.of());
+        launcher.listAnAbsentPeer();
+
+        Launcher.Run cluster = launcher.run("1");
+        try {
+            cluster.await("n1: MUSTER-");
+            assertTrue(cluster.process().isAlive(), cluster::output);
+        } finally {
+            cluster.process().destroy();
+        }
+        cluster.await("The data is kept");
+    }
 }
