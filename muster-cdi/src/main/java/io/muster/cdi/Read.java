@@ -8,7 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a method of a {@link Replicated} bean that does not change state. It runs on the replica of the calling node.
+ * Marks a method of a {@link Replicated} bean that does not change state. It runs on the replica of the calling node. A
+ * client or a standby has no current replica, and sends the call to a member that has one.
  *
  * <p>No write is applied while a read runs. The read therefore sees a consistent state of all beans in its group, and
  * should be short. A mutable result is copied before it is returned.

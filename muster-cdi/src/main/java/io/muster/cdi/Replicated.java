@@ -13,10 +13,35 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a bean whose state is replicated, or a method that changes such state. Each write runs once on every replica of
- * the group, in the same order, and is durable on a quorum before it returns.
+ * Marks a method that changes the state of a bean, which is then the same on all nodes. On a class, it marks such a bean.
  *
- * <p>The state consists of all fields that are not static, transient or injected. Inject the class like any other bean.
+ * <pre>
+ * &#64;ApplicationScoped
+ * public class Stock {
+ *     private final Map&lt;String, Integer&gt; levels = new TreeMap&lt;&gt;();
+ *
+ *     &#64;Replicated
+ *     public int receive(String sku, int count) {
+ *         return levels.merge(sku, count, Integer::sum);
+ *     }
+ *
+ *     public int level(String sku) {
+ *         return levels.getOrDefault(sku, 0);
+ *     }
+ * }
+ * </pre>
+ *
+ * <p>Each write is durable on a quorum before it returns, and takes effect once on every replica of the group, in the
+ * same order. The method runs on every node, and again when a node replays its log. Three rules follow:
+ *
+ * <ol>
+ *   <li>Values come in as arguments. A write cannot read the request, a file or a database.
+ *   <li>Effects go out as jobs. A mail that the write sent itself would be sent by every run.
+ *   <li>Results and arguments are copies. Changing a returned object does not change the bean.
+ * </ol>
+ *
+ * <p>The state consists of all fields that are not static, transient, injected, a logger, a lock or a timer. Inject the
+ * class like any other bean.
  * The injected facade sends {@link Write} methods through the log and runs {@link Read} methods on the local replica.
  *
  * <p>On a class, this annotation implies {@link ApplicationScoped}. It is not inherited: a subclass is a separate bean.
