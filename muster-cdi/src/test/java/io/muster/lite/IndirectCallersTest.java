@@ -403,6 +403,7 @@ class IndirectCallersTest {
     @ApplicationScoped
     public static class Relay {
         private final List<Card> drafts = new ArrayList<>();
+        private Card spare = new Card();
 
         @Inject
         Cards cards;
@@ -475,11 +476,25 @@ class IndirectCallersTest {
         public void errorOfTheOtherHalf(int tries) {
             echo.errorOfOneHalf(tries);
         }
+
+        public void errorOfAWayBack(int tries) {
+            echo.errorAfterAnAssignment(tries);
+        }
+
+        public void errorAfterAnAssignment(int tries) {
+            if (tries > 0) {
+                echo.errorOfAWayBack(tries - 1);
+            }
+            spare = new Card();
+            cards.first().name = spare.name;
+        }
     }
 
     /** Forms a cycle with {@link Relay}. */
     @ApplicationScoped
     public static class Echo {
+        private Card spare = new Card();
+
         @Inject
         Relay relay;
 
@@ -492,6 +507,19 @@ class IndirectCallersTest {
                 relay.errorOfTheOtherHalf(tries - 1);
             }
             relay.first().name = "half";
+        }
+
+        public void errorOfAWayBack(int tries) {
+            relay.errorAfterAnAssignment(tries);
+        }
+
+        /** The assignment ends the filter's analysis early. Both beans have this method, so their order is free. */
+        public void errorAfterAnAssignment(int tries) {
+            if (tries > 0) {
+                relay.errorOfAWayBack(tries - 1);
+            }
+            spare = new Card();
+            relay.first().name = spare.name;
         }
     }
 

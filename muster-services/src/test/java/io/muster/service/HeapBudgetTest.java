@@ -537,10 +537,31 @@ class HeapBudgetTest {
     }
 
     @Test
+    void aClientSoonLearnsThatTheHeapHasFilled() {
+        withClient = true;
+        heaps.put("n3", "64MiB");
+        start();
+        sim.restart("n4");
+        topic("t").retain(new Retention(HOUR, 30 << 20, Retention.Policy.TRIM));
+        IntStream.range(0, 30).forEach(i -> topic("t").publish(LARGE));
+        List.of("n1", "n2", "n3").forEach(id -> sim.holdHeap(id, () -> 10_000_000));
+        put(0, 200);
+        sim.runFor(Duration.ofSeconds(5));
+        DurableTopic<String> remote = services.get("n4").topics().durable("t", String.class);
+        remote.publish(LARGE);
+
+        List.of("n1", "n2", "n3").forEach(id -> sim.holdHeap(id, () -> 33_000_000));
+        sim.runFor(Duration.ofSeconds(10));
+
+        fill(4, i -> remote.publish(LARGE));
+    }
+
+    @Test
     void aTopicAtItsOwnRetentionGoesOnInAFullHeap() {
         start();
-        topic("ring").retain(new Retention(HOUR, 1 << 20, Retention.Policy.TRIM));
-        IntStream.range(0, 12).forEach(i -> topic("ring").publish(LARGE));
+        // The topics may always have 2 MiB, so the ring must be larger.
+        topic("ring").retain(new Retention(HOUR, 3 << 20, Retention.Policy.TRIM));
+        IntStream.range(0, 33).forEach(i -> topic("ring").publish(LARGE));
         fill(90, i -> put(i, 1));
         sim.ids().forEach(id -> sim.holdHeap(id, () -> 500_000));
         sim.runFor(Duration.ofSeconds(5));

@@ -40,4 +40,11 @@ class MisfireBindingTest {
         assertEquals(1, count(sim, "latest", RunRecord.Outcome.OK));
         assertEquals(4, count(sim, "latest", RunRecord.Outcome.SKIPPED));
     }
+
+    @Test
+    void eachRunOfAFixedRateHasARecord(Sim sim) {
+        sim.advance(Duration.ofSeconds(150));
+
+        assertEquals(2, sim.bean("n1", ClusterSchedules.class).records("latest").size());
+    }
 }
