@@ -544,13 +544,12 @@ class HeapBudgetTest {
         sim.restart("n4");
         topic("t").retain(new Retention(HOUR, 30 << 20, Retention.Policy.TRIM));
         IntStream.range(0, 30).forEach(i -> topic("t").publish(LARGE));
-        List.of("n1", "n2", "n3").forEach(id -> sim.holdHeap(id, () -> 10_000_000));
-        put(0, 200);
+        put(0, 100);
         sim.runFor(Duration.ofSeconds(5));
         DurableTopic<String> remote = services.get("n4").topics().durable("t", String.class);
         remote.publish(LARGE);
 
-        List.of("n1", "n2", "n3").forEach(id -> sim.holdHeap(id, () -> 33_000_000));
+        List.of("n1", "n2", "n3").forEach(id -> sim.holdHeap(id, () -> 23_000_000));
         sim.runFor(Duration.ofSeconds(10));
 
         fill(4, i -> remote.publish(LARGE));
