@@ -1,14 +1,12 @@
 package io.muster.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.Preset;
-import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.Journal;
 import io.muster.node.fixture.LogLines;
@@ -230,7 +228,7 @@ class ConfigSpellingTest {
     @Test
     void nodesThatKeepTheQuotesInTheClusterNameWorkWithNodesThatStripThem() {
         try (Cluster cluster = Cluster.of(directory, 3).with("muster.cluster.name", "\"orders\" # ours")) {
-            cluster.startFirst(2);
+            cluster.initialVoters(2).startFirst(2);
             cluster.leader().write("a");
             cluster.stop(0);
             assertEquals("\"orders\" # ours", cluster.config(0).node().clusterName());
@@ -267,13 +265,14 @@ class ConfigSpellingTest {
     }
 
     @Test
-    void aNodeUnknownToTheRunningClusterAdvisesTheOperatorToEnableJoining() {
+    void anEmptyNodeThatListsARunningClusterJoinsIt() {
         try (Cluster cluster = Cluster.of(directory, 2).initialVoters(1)) {
             cluster.start(0);
+            cluster.leader();
             String peers = "n1=" + cluster.address(0) + ",n2=" + cluster.address(1);
             Cluster.Member added = cluster.initialVoters(2).with(PEERS, peers).start(1);
-            Await.until("advice to join", () -> added.reason().contains("muster.bootstrap.join=true"));
-            assertFalse(added.reason().contains("data of another cluster"), added.reason());
+            added.write("a");
+            assertEquals(List.of("a"), cluster.get(0).read());
         }
     }
 

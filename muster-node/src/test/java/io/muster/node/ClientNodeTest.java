@@ -171,7 +171,7 @@ class ClientNodeTest {
 
     @Test
     void aClientProbesAClusterWithoutALeaderLessAndLessOften() {
-        try (Cluster cluster = Cluster.of(directory, 3);
+        try (Cluster cluster = Cluster.of(directory, 3).formed(3);
                 MusterNode alone =
                         MusterNode.start(cluster.config(0), Map.of(GROUP, new Journal()), 0, cluster.storage)) {
             long began = System.nanoTime();

@@ -73,7 +73,7 @@ class ConditionsTest extends WithCluster {
 
     @Test
     void waitingForAMemberCountEndsWhenACrashOrRestartChangesTheCount() throws Exception {
-        Cluster.Member first = cluster.start(0);
+        Cluster.Member first = cluster.formed(3).start(0);
         Conditions.Count voters = when(first).members(Member::voter);
         CompletableFuture<List<Member>> all = voters.atLeast(3);
         assertEquals(List.of("n1"), ids(voters.fewerThan(3)), "this node counts, and is alone");
@@ -94,7 +94,7 @@ class ConditionsTest extends WithCluster {
 
     @Test
     void waitForALabelledMemberCompletesWhenAMemberRestartsWithThatLabel() throws Exception {
-        cluster.with("muster.node.labels", "zone-a,disk=ssd");
+        cluster.formed(3).with("muster.node.labels", "zone-a,disk=ssd");
         Cluster.Member first = cluster.start(0);
         cluster.with("muster.node.labels", "zone-b");
         cluster.start(1);
