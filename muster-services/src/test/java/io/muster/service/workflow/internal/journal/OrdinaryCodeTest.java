@@ -143,6 +143,8 @@ class OrdinaryCodeTest extends JournalFixture {
 
     @Test
     void aMismatchInAJournalOfLevelOneIsNotCompensatedASecondTime() {
+        // Otherwise the changed code would not be admitted.
+        properties.put("muster.preset", "development");
         // The journal has work.a("charge"), and waits in the second compensation.
         var run = restored("level1-compensating", "k", (wf, work) -> {
             wf.compensate(() -> wf.receive("go", String.class));
