@@ -350,7 +350,8 @@ public final class LocalCluster {
             try (InputStream log = Files.newInputStream(data.resolve(name + ".log"))) {
                 long from = searched.get(name);
                 // Latin-1 has one character for each byte, so the length of the whole lines is an offset.
-                String added = new String(log.skip(from) == from ? log.readAllBytes() : new byte[0], StandardCharsets.ISO_8859_1);
+                String added = new String(
+                        log.skip(from) == from ? log.readAllBytes() : new byte[0], StandardCharsets.ISO_8859_1);
                 byte[] lines = added.substring(0, added.lastIndexOf('\n') + 1).getBytes(StandardCharsets.ISO_8859_1);
                 searched.put(name, from + lines.length);
                 MESSAGE.matcher(new String(lines, StandardCharsets.UTF_8))

@@ -143,7 +143,8 @@ public class OrderResource {
     public Response history(@PathParam("id") String id) {
         JsonArrayBuilder steps = Rest.JSON.createArrayBuilder();
         for (HistoryEntry step : order(id).history()) {
-            steps.add(Rest.JSON.createObjectBuilder()
+            steps.add(Rest.JSON
+                    .createObjectBuilder()
                     .add("slot", step.slot())
                     .add("kind", step.kind().name())
                     .add("name", step.name())

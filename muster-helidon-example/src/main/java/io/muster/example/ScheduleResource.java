@@ -39,7 +39,8 @@ public class ScheduleResource {
     public Response records(@PathParam("name") String name) {
         var records = Rest.JSON.createArrayBuilder();
         for (RunRecord record : Rest.checked(() -> schedules.records(name))) {
-            records.add(Rest.JSON.createObjectBuilder()
+            records.add(Rest.JSON
+                    .createObjectBuilder()
                     .add("from", record.from().toEpochMilli())
                     .add("to", record.to().toEpochMilli())
                     .add("count", record.count())

@@ -93,7 +93,8 @@ public class Sink {
      * wait, so the caller always learns whether its token was stale.
      */
     int send(Effect effect) {
-        String body = Rest.JSON.createObjectBuilder()
+        String body = Rest.JSON
+                .createObjectBuilder()
                 .add("kind", effect.kind())
                 .add("name", effect.name())
                 .add("node", node)

@@ -95,7 +95,8 @@ public class WalletResource {
     public Response deadLetters(@PathParam("id") String id) {
         var letters = Rest.JSON.createArrayBuilder();
         for (StoredMessage letter : Rest.checked(() -> wallets.deadLetters(id))) {
-            letters.add(Rest.JSON.createObjectBuilder()
+            letters.add(Rest.JSON
+                    .createObjectBuilder()
                     .add("messageId", letter.messageId())
                     .add("ref", String.valueOf(wallets.arguments(letter).getLast()))
                     .add("deliveries", letter.deliveries()));

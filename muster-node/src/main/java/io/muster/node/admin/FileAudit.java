@@ -25,9 +25,9 @@ record FileAudit(String member, Map<Integer, Long> erased) {
     private static final List<String> DIRECTORIES = List.of("log", "snap", "kept", "history");
 
     /** Files that hold only names, numbers and hashes. */
-    private static final Pattern METADATA = Pattern.compile(
-            "(node\\.(lock|id|diary)|(placement|definitions|names)\\.state|builds|code-outlines|promises"
-                    + "|(outcomes|replay)--?\\d+)(\\.tmp)?"
+    private static final Pattern METADATA =
+            Pattern.compile("(node\\.(lock|id|diary)|(placement|definitions|names|verified-\\w+)\\.state|builds"
+                    + "|code-outlines|promises|(outcomes|replay)--?\\d+)(\\.tmp)?"
                     + "|snap/(elsewhere|[0-9a-f-]+\\.(stop|snap\\.bad))|lost\\+found");
 
     /** Files whose owners report a failure of their erasure. */
