@@ -424,6 +424,8 @@
           -Xep:ICCProfileGetInstance:OFF -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF
           -Xep:OutlineNone:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:RxReturnValueIgnored:OFF -Xep:SwigMemoryLeak:OFF
         </errorprone.unused>
+        <!-- The name of an unused variable says why it is unused, as in "catch (IOException notServed)". -->
+        <errorprone.declined>-Xep:UnnamedVariable:OFF</errorprone.declined>
       </properties>
       <build>
         <pluginManagement>
@@ -455,7 +457,7 @@
                   <id>default-compile</id>
                   <configuration>
                     <compilerArgs combine.children="append">
-                      <arg>-Xplugin:ErrorProne ${errorprone.unused} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                      <arg>-Xplugin:ErrorProne ${errorprone.unused} ${errorprone.declined} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>
@@ -464,7 +466,7 @@
                   <id>default-testCompile</id>
                   <configuration>
                     <compilerArgs combine.children="append">
-                      <arg>-Xplugin:ErrorProne ${errorprone.unused} -Xep:NullAway:OFF</arg>
+                      <arg>-Xplugin:ErrorProne ${errorprone.unused} ${errorprone.declined} -Xep:NullAway:OFF</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>

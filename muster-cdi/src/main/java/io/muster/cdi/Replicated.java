@@ -13,7 +13,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a method that changes the state of a bean, which is then the same on all nodes. On a class, it marks such a bean.
+ * Marks a method that changes the state of a bean, which is then the same on all nodes. On a class, it marks such a
+ * bean.
  *
  * <pre>
  * &#64;ApplicationScoped
@@ -41,8 +42,8 @@ import java.lang.annotation.Target;
  * </ol>
  *
  * <p>The state consists of all fields that are not static, transient, injected, a logger, a lock or a timer. Inject the
- * class like any other bean.
- * The injected facade sends {@link Write} methods through the log and runs {@link Read} methods on the local replica.
+ * class like any other bean. The injected facade sends {@link Write} methods through the log and runs {@link Read}
+ * methods on the local replica.
  *
  * <p>On a class, this annotation implies {@link ApplicationScoped}. It is not inherited: a subclass is a separate bean.
  * It may also be placed on a stereotype, which then makes its beans replicated.

@@ -10,9 +10,9 @@ import java.lang.annotation.Target;
  * Marks a method that changes the state of a {@link Replicated} bean.
  *
  * <p>Each call becomes one log entry and takes effect once on each replica. The method runs on every node, and again
- * when a node replays its log. It must therefore be deterministic: it must not use the system clock, randomness, I/O or hash iteration order; see {@link Deterministic}. The caller
- * receives the method's result or exception, on whichever node the call was made. Arguments and results are copied,
- * never shared.
+ * when a node replays its log. It must therefore be deterministic: it must not use the system clock, randomness, I/O or
+ * hash iteration order; see {@link Deterministic}. The caller receives the method's result or exception, on whichever
+ * node the call was made. Arguments and results are copied, never shared.
  *
  * <p>This annotation does not make its class a replicated bean. The class or one of its methods needs
  * {@link Replicated}.

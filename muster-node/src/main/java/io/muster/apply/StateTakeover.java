@@ -1,7 +1,7 @@
 package io.muster.apply;
 
-import io.muster.codec.shape.KeptMembers;
 import io.muster.codec.state.Precopy;
+import io.muster.codec.type.Losses;
 import io.muster.raft.Payload;
 import io.muster.release.ApplicationCode;
 import io.muster.release.ChunkBuffer;
@@ -64,7 +64,7 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
     LoadedPrecopy loadPrecopy(InputStream in, boolean keepsFields) {
         ProbeScope scope = new ProbeScope();
         ReplayScope outer = ReplayScope.swap(scope);
-        boolean kept = KeptMembers.keepOnThisThread(keepsFields);
+        boolean kept = Losses.keepOnThisThread(keepsFields);
         try {
             Precopy.Loaded[] loaded = new Precopy.Loaded[1];
             List<String> losses =
@@ -73,7 +73,7 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
             return null;
         } finally {
-            KeptMembers.keepOnThisThread(kept);
+            Losses.keepOnThisThread(kept);
             ReplayScope.swap(outer);
         }
     }
@@ -128,7 +128,7 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         Precopy.Loaded loaded = precopy == null ? Precopy.Action::run : precopy.loaded;
         // The scope covers the load too, because the initializer of a new field may draw a value.
         ReplayScope outer = ReplayScope.swap(context);
-        boolean kept = KeptMembers.keepOnThisThread(pending != null && pending.keepsFields());
+        boolean kept = Losses.keepOnThisThread(pending != null && pending.keepsFields());
         try {
             target.loadSessions(reader);
             Cost keys = loadKeys(target, reader);
@@ -158,7 +158,7 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
             return failed(index, e, release.nanoTime() - began);
         } finally {
-            KeptMembers.keepOnThisThread(kept);
+            Losses.keepOnThisThread(kept);
             ReplayScope.swap(outer);
         }
     }

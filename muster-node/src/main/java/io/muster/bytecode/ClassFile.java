@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * A class file. It provides what reflection does not: the code of methods, the classes that the file names, and which
  * final fields are compile-time constants. This class is thread-safe.
  *
- * <p>Stored fingerprints depend on what this reader finds, and this module uses no libraries. The reader only sees files
- * that a class loader has accepted, so it ignores their version. An unsupported construct causes an {@link
+ * <p>Stored fingerprints depend on what this reader finds, and this module uses no libraries. The reader only sees
+ * files that a class loader has accepted, so it ignores their version. An unsupported construct causes an {@link
  * IOException}, and the caller skips its check with a warning.
  *
  * <pre>

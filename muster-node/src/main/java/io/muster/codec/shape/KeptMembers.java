@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * later build finds them again.
  *
  * <p>A switch with the mark for it begins to keep them. A state then holds each under its name with the prefix {@value
- * #MARK}. Every load keeps such a member, or gives it to the class that has it again, so the load of a snapshot needs to
- * know nothing of earlier switches. Only states hold kept members; arguments, results and events do not.
+ * #MARK}. Every load keeps such a member, or gives it to the class that has it again, so the load of a snapshot needs
+ * to know nothing of earlier switches. Only states hold kept members; arguments, results and events do not.
  *
  * <p>This class is thread-safe.
  */
@@ -34,7 +34,6 @@ public final class KeptMembers {
         }
     };
 
-    private static final ThreadLocal<Boolean> KEEPING = ThreadLocal.withInitial(() -> false);
     private static final ThreadLocal<Boolean> IN_STATE_DIGEST = ThreadLocal.withInitial(() -> false);
 
     private final Map<Owner, List<Member>> byOwner = new ConcurrentHashMap<>();
@@ -74,26 +73,14 @@ public final class KeptMembers {
         return OF_CLASS.get(type);
     }
 
-    /** Sets whether this thread loads the state of a switch that keeps members, and returns the former setting. */
-    public static boolean keepOnThisThread(boolean keeps) {
-        boolean before = KEEPING.get();
-        KEEPING.set(keeps);
-        return before;
-    }
-
-    /** Returns whether this thread loads the state of a switch that keeps members. */
-    public static boolean isKeeping() {
-        return KEEPING.get();
-    }
-
     /** Returns a stored name without the {@link #MARK}. */
     public static String unmarked(String stored) {
         return stored.startsWith(MARK) ? stored.substring(MARK.length()) : stored;
     }
 
     /**
-     * Consumes the value of a stored member that a class lacks. Reports it to {@link Losses} unless it is empty, dropped
-     * or kept already.
+     * Consumes the value of a stored member that a class lacks. Reports it to {@link Losses} unless it is empty,
+     * dropped or kept already.
      *
      * @param stored the name under which the member is stored
      * @param name the name by which {@code removed} knows it
@@ -123,7 +110,7 @@ public final class KeptMembers {
         if (!marked && !Losses.skipsEmpty(new Unpacker(value))) {
             Losses.add(removed.qualified(name));
         }
-        return marked || isKeeping() ? new Member((MARK + unmarked(stored)).intern(), value) : null;
+        return marked || Losses.areKept() ? new Member((MARK + unmarked(stored)).intern(), value) : null;
     }
 
     /** Returns the members that an object keeps. */

@@ -28,6 +28,7 @@ public final class Losses implements AutoCloseable {
     private static final String KEEP_ELEMENTS =
             "Restore the comparator, equals, constructor or size limit that kept all elements";
     private static final ThreadLocal<@Nullable Losses> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<Boolean> KEEPING = ThreadLocal.withInitial(() -> false);
 
     /** The names in {@code muster.codec.accept-loss}. They apply to all nodes in this JVM. */
     private static final Set<String> ACCEPTED = ConcurrentHashMap.newKeySet();
@@ -58,6 +59,18 @@ public final class Losses implements AutoCloseable {
 
     private Losses(boolean acceptsRenames) {
         this.acceptsRenames = acceptsRenames;
+    }
+
+    /** Sets whether this thread loads the state of a switch that keeps lost members, and returns the former setting. */
+    public static boolean keepOnThisThread(boolean keeps) {
+        boolean before = KEEPING.get();
+        KEEPING.set(keeps);
+        return before;
+    }
+
+    /** Returns whether this thread loads the state of a switch that keeps lost members. */
+    public static boolean areKept() {
+        return KEEPING.get();
     }
 
     /** Starts recording losses. Decoding rejects the same data as usual, but logs no warnings. */
@@ -253,7 +266,7 @@ public final class Losses implements AutoCloseable {
             } else if (loss.endsWith(LINKED)) {
                 return "Keep it in the code, name it in @Formerly or @Dropped";
             } else if (loss.contains(CONSTRUCTED)) {
-                return "Keep this field as it was, fill a new one in a @Migrate method, and later name this in @Dropped";
+                return "Keep this field as it is, fill a new one in a @Migrate method, then name the old in @Dropped";
             } else if (loss.contains(BEFORE)) {
                 return "First deploy a build that has both the field and the migration";
             }
