@@ -385,7 +385,7 @@ final class RewindBeans {
 
         @Write
         public void write() {
-            COUNT.applyAsInt(1);
+            var unused = COUNT.applyAsInt(1);
         }
     }
 

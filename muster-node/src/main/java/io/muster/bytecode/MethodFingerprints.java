@@ -14,6 +14,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -90,7 +91,7 @@ public final class MethodFingerprints {
                 }
                 step.next.stream().filter(seen::add).forEach(queue::add);
             }
-            return parts;
+            return Collections.unmodifiableList(parts);
         } catch (IOException | LinkageError | AnnotationFormatError | TypeNotPresentException unreadable) {
             return List.of();
         }

@@ -77,7 +77,7 @@ public final class OwnClasses {
                     .forEach(name -> Classes.load(name, bean).ifPresent(found::add));
         }
         found.sort(Comparator.comparing(Class::getName));
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     /** Returns the providers of a service, also those in libraries. */

@@ -138,7 +138,7 @@ final class Misreadings {
         JSON_SCALARS.forEach(name -> all.add(new StoredType(StoredType.Kind.SCALAR, name, List.of(), new TreeMap<>())));
         all.add(new StoredType(StoredType.Kind.ARRAY, "", List.of(position), new TreeMap<>()));
         all.add(new StoredType(StoredType.Kind.MAP, "", List.of(position, position), new TreeMap<>()));
-        return all;
+        return Collections.unmodifiableList(all);
     }
 
     /** Returns whether a pair is misread itself, and queues those of its parts that correspond. */

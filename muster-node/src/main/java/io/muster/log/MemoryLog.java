@@ -6,6 +6,7 @@ import io.muster.raft.Invariant;
 import io.muster.raft.Restored;
 import io.muster.raft.Write;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -127,7 +128,7 @@ public final class MemoryLog implements LogStore {
             }
             result.add(entry);
         }
-        return result;
+        return Collections.unmodifiableList(result);
     }
 
     @Override

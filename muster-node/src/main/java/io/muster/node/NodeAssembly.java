@@ -56,6 +56,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -436,6 +437,6 @@ public final class NodeAssembly {
                             + " version");
             return Set.of();
         }
-        return all;
+        return Collections.unmodifiableSet(all);
     }
 }

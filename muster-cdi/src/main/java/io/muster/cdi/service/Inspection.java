@@ -9,6 +9,7 @@ import io.muster.service.Service;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -113,6 +114,6 @@ public final class Inspection {
                                 + " without the annotation, so Muster never calls it. Repeat the annotation");
             }
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 }

@@ -11,6 +11,7 @@ import io.muster.spi.ScreeningSubscriber;
 import java.lang.System.Logger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
@@ -181,7 +182,7 @@ public final class NoticeHub {
                     case ANNOUNCE -> announce = true;
                 }
             }
-            return wanted;
+            return Collections.unmodifiableList(wanted);
         }
 
         void offer(Batch batch) {

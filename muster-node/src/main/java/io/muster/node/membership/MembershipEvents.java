@@ -8,6 +8,7 @@ import io.muster.raft.Membership;
 import io.muster.raft.Membership.Standing;
 import io.muster.raft.Status;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Derives membership events from the committed, completed configuration changes of a group. */
@@ -54,7 +55,7 @@ public final class MembershipEvents {
                     group, seen.term(), self, ids(now, Standing.VOTER), ids(now, Standing.LEARNER)));
         }
         reported = now;
-        return events;
+        return Collections.unmodifiableList(events);
     }
 
     private static List<String> ids(Membership members, Standing standing) {

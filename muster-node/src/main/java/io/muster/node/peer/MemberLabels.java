@@ -73,6 +73,6 @@ public final class MemberLabels {
         }
         Set<Long> taken = new TreeSet<>(changed);
         changed.removeAll(taken);
-        return taken;
+        return Collections.unmodifiableSet(taken);
     }
 }

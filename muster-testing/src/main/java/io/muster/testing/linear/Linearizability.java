@@ -1,6 +1,7 @@
 package io.muster.testing.linear;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +133,6 @@ public final class Linearizability {
                 culprits.add(culprit);
             }
         }
-        return culprits;
+        return Collections.unmodifiableList(culprits);
     }
 }

@@ -9,6 +9,7 @@ import jakarta.enterprise.util.AnnotationLiteral;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,7 +74,7 @@ public final class Stereotypes {
                 found.addAll(find(List.of(type.getAnnotations()), seen));
             }
         }
-        return found;
+        return Collections.unmodifiableSet(found);
     }
 
     private static final class Defaults extends AnnotationLiteral<Replicated> implements Replicated {

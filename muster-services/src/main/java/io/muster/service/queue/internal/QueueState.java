@@ -12,6 +12,7 @@ import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardPart;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -351,7 +352,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         if (dispatcher.isFull()) {
             found.add(new HeldSlots(queue, null, List.copyOf(dispatcher.holders)));
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     /** Returns the queues that are declared or have tickets. */

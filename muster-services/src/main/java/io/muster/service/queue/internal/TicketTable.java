@@ -6,6 +6,7 @@ import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.sharding.internal.ShardId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -171,7 +172,7 @@ public final class TicketTable {
         for (Step step : steps.subSet(new Step(serial, Integer.MIN_VALUE), new Step(serial + 1, Integer.MIN_VALUE))) {
             found.add(tickets.require(step));
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     /** Adds the ticket of a step that has none. */

@@ -2,7 +2,6 @@ package io.muster.service.workflow.internal;
 
 import io.muster.service.workflow.internal.bytecode.ReceiveCalls;
 import java.lang.invoke.MethodType;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,7 +40,7 @@ final class KnownSignals {
     SortedMap<String, List<Class<?>>> all() {
         if (workflow.isInterface()) {
             // A job receives no signals.
-            return Collections.emptySortedMap();
+            return new TreeMap<>();
         }
         Set<Signal> scanned = inCode;
         if (scanned == null) {

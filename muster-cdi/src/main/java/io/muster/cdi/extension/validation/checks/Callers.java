@@ -125,7 +125,7 @@ public final class Callers {
                 return Set.of();
             }
         }
-        return names;
+        return Collections.unmodifiableSet(names);
     }
 
     private static Stream<Class<?>> supertypes(Class<?> type) {

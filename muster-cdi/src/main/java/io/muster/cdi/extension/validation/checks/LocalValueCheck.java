@@ -41,6 +41,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -254,7 +255,7 @@ public final class LocalValueCheck {
             // Also include the fields that only reads change, because one may record that a cache is filled.
             cached.stream().filter(this::canReset).forEach(caches::add);
         }
-        return caches;
+        return Collections.unmodifiableSet(caches);
     }
 
     /** Analyzes the methods again, now with the changing fields as inputs. */

@@ -10,6 +10,7 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -86,7 +87,7 @@ public record ApplicationClasses(Class<?> bean, CodeWalk files, boolean librarie
         for (Class<?> permitted : type.getPermittedSubclasses()) {
             variants.addAll(variants(permitted));
         }
-        return variants;
+        return Collections.unmodifiableList(variants);
     }
 
     /** Returns the application class or interface with the code of a method, or null. */

@@ -236,7 +236,7 @@ public final class JournalTables {
         for (Slot.Key key : due.subSet(new Slot.Key(serial, 0), new Slot.Key(serial + 1, 0))) {
             attempts.put(key.slot(), slots.require(key));
         }
-        return attempts;
+        return Collections.unmodifiableMap(attempts);
     }
 
     /** Returns a view of the activities that {@linkplain Slot#keepsFailing keep failing}, those of old runs first. */

@@ -93,7 +93,7 @@ final class RunWriter {
         }
         SortedMap<String, Bytes> taken = new TreeMap<>(unwritten);
         unwritten.clear();
-        return taken;
+        return Collections.unmodifiableSortedMap(taken);
     }
 
     /** Writes a command of the run, and returns whether the run was still open. */
