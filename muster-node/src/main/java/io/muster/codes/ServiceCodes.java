@@ -37,6 +37,7 @@ public final class ServiceCodes {
     public static final String NUMERIC_WEEKDAY = "MUSTER-0816";
     public static final String SCHEDULE_RESTARTED = "MUSTER-0817";
     public static final String EXPIRY_CLEARED = "MUSTER-0818";
+    public static final String LOAD_NOT_STORED = "MUSTER-0819";
 
     // Collections
     public static final String OTHER_COLLECTION = "MUSTER-0830";

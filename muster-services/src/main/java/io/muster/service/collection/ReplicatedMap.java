@@ -2,7 +2,9 @@ package io.muster.service.collection;
 
 import java.time.Duration;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,59 @@ public interface ReplicatedMap<K, V> extends ConcurrentMap<K, V>, ReplicatedObje
      */
     @Nullable
     V putIfAbsent(K key, V value, Duration ttl);
+
+    /**
+     * Returns the value of a key, and loads and stores it if it is absent, as a cache does.
+     *
+     * <p>The callers on one node share one load of a key, and its failure. A load stores nothing if any node has
+     * removed the key or cleared the map since it began, and a caller that arrives after that removal does not share
+     * it. If the value cannot be stored, the callers get it all the same.
+     *
+     * @param key the key
+     * @param loader runs on the calling thread; it returns null to store nothing
+     * @param ttl the time to live of a loaded value, from 1 millisecond to 100 years
+     * @return the present or the loaded value, or null if the loader has returned null
+     */
+    @Nullable
+    V get(K key, Function<? super K, ? extends @Nullable V> loader, Duration ttl);
+
+    /**
+     * Like {@link #get(Object, Function, Duration)}, but the entry does not expire, and the call returns no value that
+     * was not stored. It throws if the store fails, and loads again if the key was removed during the load.
+     *
+     * @param key the key
+     * @param loader runs on the calling thread; it returns null to store nothing
+     * @return the stored value, or null if the loader has returned null
+     */
+    @Override
+    @Nullable
+    V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> loader);
+
+    /**
+     * Adds to the count of a key in one atomic step. An absent key starts at 0, and gets the time to live. A present
+     * key keeps its expiry.
+     *
+     * @param key the key
+     * @param delta the number to add, which may be negative
+     * @param ttl the time to live of a new entry, from 1 millisecond to 100 years
+     * @return the new count
+     * @throws UnsupportedOperationException unless the values of this map are of the type {@code Long}
+     * @throws ArithmeticException if the count would overflow
+     */
+    long increment(K key, long delta, Duration ttl);
+
+    /**
+     * Like {@link #merge(Object, Object, BiFunction)}, but an entry that the call creates gets a time to live in the
+     * same atomic step. A present key keeps its expiry.
+     *
+     * @param key the key
+     * @param value the value of an absent key, and otherwise the second argument of the function
+     * @param function combines the present value with the given one; it returns null to remove the entry
+     * @param ttl the time to live of a new entry, from 1 millisecond to 100 years
+     * @return the new value, or null
+     */
+    @Nullable
+    V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function, Duration ttl);
 
     /**
      * Reports this node's content and then every change, in order. A watcher that falls behind gets the content again.

@@ -80,6 +80,9 @@ public final class Levels {
     /** Shards and topics: no limit cuts a retention that the application has set, or evicts a failure. */
     public static final int KEPT_RETENTIONS = 9;
 
+    /** Collections: loads that respect removals, and counts with an expiry. */
+    public static final int CACHES = 9;
+
     /** The floor of the shards, of the topics, and of the locks and schedules. */
     public static final int FLOOR = 8;
 

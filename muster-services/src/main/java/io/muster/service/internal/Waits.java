@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Waits for futures through a {@link Host}. */
 public final class Waits {
@@ -74,7 +75,7 @@ public final class Waits {
     }
 
     /** Returns the result of a completed future, or throws its unchecked failure. */
-    public static <T> T result(CompletableFuture<T> completed) {
+    public static <T extends @Nullable Object> T result(CompletableFuture<T> completed) {
         try {
             return completed.join();
         } catch (CompletionException e) {

@@ -26,6 +26,10 @@ sealed interface DataCommand {
     @Added(level = Levels.EXPIRY_BY_LOG)
     record Upgrade() implements DataCommand {}
 
+    /** Makes the group record all later {@link Removals}. */
+    @Added(level = Levels.CACHES)
+    record RecordRemovals() implements DataCommand {}
+
     /** A command for one collection, which is refused unless it comes with the claims that the name requires. */
     sealed interface Named extends DataCommand {
         String name();
@@ -63,6 +67,14 @@ sealed interface DataCommand {
             Bytes expected,
             @Nullable Bytes value,
             long ttlMillis) implements MapWrite {}
+
+    /** Puts a loaded value, unless the key is present or was removed after the version {@code since}. */
+    @Added(level = Levels.CACHES)
+    record Load(String name, String type, Bytes key, Bytes value, long ttlMillis, long since) implements MapWrite {}
+
+    /** Adds to the number of a key. Only a new entry gets the time to live. */
+    @Added(level = Levels.CACHES)
+    record Increment(String name, String type, Bytes key, long delta, long ttlMillis) implements MapWrite {}
 
     enum Condition {
         ALWAYS,

@@ -1,6 +1,8 @@
 package io.muster.service.collection.internal;
 
+import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -38,8 +40,17 @@ sealed interface DataQuery {
         }
     }
 
-    /** The result of a query. The meaning of {@code number}, such as a count or a version, depends on the query. */
-    record Found(long number, List<Entry> entries) {
+    /**
+     * The result of a query.
+     *
+     * @param number a count or a version, depending on the query
+     * @param removed for a key that {@link Find} has missed, the version of its last removal
+     */
+    record Found(long number, List<Entry> entries, @Added(level = Levels.CACHES) long removed) {
+        Found(long number, List<Entry> entries) {
+            this(number, entries, 0);
+        }
+
         static Found of(long number) {
             return new Found(number, List.of());
         }
@@ -80,11 +91,15 @@ sealed interface DataQuery {
         }
     }
 
-    /** Selects the entry with a key. */
+    /** Selects the entry with a key. For an absent one, it gives {@link Removals#latest}. */
     record Find(Bytes only) implements DataQuery {
         @Override
         public Found run(DataTable table, String name, Set<Bytes> expired) {
-            return one(table, name, expired.contains(only) ? null : only, 0);
+            Found found = one(table, name, expired.contains(only) ? null : only, 0);
+            Removals removals = table.removals();
+            return found.entries().isEmpty()
+                    ? new Found(removals.latest(), List.of(), removals.last(name, only))
+                    : found;
         }
     }
 

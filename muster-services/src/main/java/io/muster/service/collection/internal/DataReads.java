@@ -29,6 +29,7 @@ final class DataReads {
     private final Restrictions restrictions;
     private final Signals<String> signals = new Signals<>();
     private final ChangeFeed feed;
+    private final SharedLoads loads;
     private final ServiceQuery<Read, Answer> reads;
     private final ServiceQuery<Await, Long> waits;
     private final ServiceQuery<Boolean, Long> version;
@@ -67,6 +68,7 @@ final class DataReads {
         this.table = table;
         this.restrictions = restrictions;
         this.feed = new ChangeFeed(group, table, restrictions);
+        this.loads = new SharedLoads(group.host());
         this.reads = ServiceQuery.declare(group, "read", Read.class, Answer.class, this::answer);
         this.waits = ServiceQuery.declare(
                 group, "await", Await.class, Long.class, this::met, await -> wakeup -> watch(await.name(), wakeup));
@@ -80,6 +82,10 @@ final class DataReads {
 
     ChangeFeed feed() {
         return feed;
+    }
+
+    SharedLoads loads() {
+        return loads;
     }
 
     /** Runs a read. A client's read is always linearizable, so that it sees no older state after a change of leader. */

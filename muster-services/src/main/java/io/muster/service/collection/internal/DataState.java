@@ -2,6 +2,7 @@ package io.muster.service.collection.internal;
 
 import io.muster.ApplyContext;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
@@ -45,7 +46,7 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
 
     @Override
     public int level() {
-        return Levels.PUT_BACK;
+        return Levels.CACHES;
     }
 
     @Override
@@ -57,6 +58,9 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
     public int level(DataCommand command) {
         if (command instanceof DataCommand.WithClaims claimed) {
             return Math.max(Levels.QUEUES_AND_LATCHES, level(claimed.command()));
+        }
+        if (command instanceof DataCommand.Bounded bounded) {
+            return Math.max(Levels.QUEUES_AND_LATCHES, level(bounded.write()));
         }
         Added added = command.getClass().getAnnotation(Added.class);
         if (added != null) {
@@ -100,8 +104,14 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             case DataCommand.PutAll all -> putAll(all, context);
             case DataCommand.PutBack back -> putBack(back, context);
             case DataCommand.Add add -> add(add, context);
-            case DataCommand.Clear clear -> table.removeAll(clear.name(), table.keys(clear.name()), context);
-            case DataCommand.Delete delete -> table.removeAll(delete.name(), table.keys(delete.name()), context);
+            case DataCommand.Load load -> load(load, context);
+            case DataCommand.Increment increment -> increment(increment, context);
+            case DataCommand.Clear clear -> clear(clear.name(), context);
+            case DataCommand.Delete delete -> clear(delete.name(), context);
+            case DataCommand.RecordRemovals begin -> {
+                table.removals().begin(table.versionOf(context.index()));
+                yield DONE;
+            }
             case DataCommand.Upgrade upgrade -> DONE;
             case DataCommand.SetClock set -> {
                 tables.clock().set(set.reading(), context);
@@ -152,11 +162,51 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             return new DataReply.Unchanged(row == null ? null : row.value());
         }
         Bytes value = update.value();
+        if (value == null) {
+            table.removals().add(update.name(), update.key(), table.versionOf(context.index()));
+        }
         return displaced(
                 Bytes.EMPTY,
                 value == null
                         ? table.remove(update.name(), update.key(), context)
                         : table.put(update, update.key(), value, update.ttlMillis(), context));
+    }
+
+    private DataReply clear(String name, ApplyContext context) {
+        table.removals().addAll(name, table.versionOf(context.index()));
+        return table.removeAll(name, table.keys(name), context);
+    }
+
+    private DataReply load(DataCommand.Load load, ApplyContext context) {
+        DataTable.Row row = table.find(load.name(), load.key());
+        if (row != null || table.removals().last(load.name(), load.key()) > load.since()) {
+            return new DataReply.Unchanged(row == null ? null : row.value());
+        }
+        table.put(load, load.key(), load.value(), load.ttlMillis(), context);
+        return DONE;
+    }
+
+    private DataReply increment(DataCommand.Increment increment, ApplyContext context) {
+        DataTable.Row row = table.find(increment.name(), increment.key());
+        Long sum = sum(row, increment.delta());
+        if (sum == null) {
+            return new DataReply.Unchanged(null);
+        }
+        long ttl = row == null ? increment.ttlMillis() : DataCommand.KEEP_TTL;
+        table.put(increment, increment.key(), Bytes.of(numbers.encode(sum)), ttl, context);
+        return new DataReply.Count(sum);
+    }
+
+    /** Returns null if the sum overflows, or if a class of the application that is also named Long has stored the row. */
+    private @Nullable Long sum(DataTable.@Nullable Row row, long delta) {
+        try {
+            return row == null
+                    ? delta
+                    : Math.addExact(
+                            Objects.requireNonNull(numbers.decode(row.value().array())), delta);
+        } catch (ArithmeticException | MalformedValueException e) {
+            return null;
+        }
     }
 
     private DataReply bounded(DataCommand.Bounded bounded, ApplyContext context) {
@@ -193,14 +243,8 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
 
     /** Adds to a counter, which is stored as a reference to a number. An empty reference means 0. */
     private DataReply add(DataCommand.Add add, ApplyContext context) {
-        DataTable.Row row = table.find(add.name(), Bytes.EMPTY);
-        long sum;
-        try {
-            long value = row == null
-                    ? 0
-                    : Objects.requireNonNull(numbers.decode(row.value().array()));
-            sum = Math.addExact(value, add.delta());
-        } catch (ArithmeticException overflow) {
+        Long sum = sum(table.find(add.name(), Bytes.EMPTY), add.delta());
+        if (sum == null) {
             return new DataReply.Unchanged(null);
         }
         if (sum == 0) {

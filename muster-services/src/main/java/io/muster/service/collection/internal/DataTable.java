@@ -51,6 +51,7 @@ final class DataTable {
     private final Timers<EntryId> redelivery;
     private final Counter lastEmptied;
     private final Recoveries recoveries;
+    private final Removals removals;
     private final Map<String, Content> contents = new ConcurrentHashMap<>();
     /**
      * The number of watchers of each collection on this replica. Changes of unwatched collections publish no notice.
@@ -136,6 +137,7 @@ final class DataTable {
         redelivery = tables.timers("redelivery", EntryId.class);
         lastEmptied = tables.counter("emptied");
         recoveries = new Recoveries(tables);
+        removals = new Removals(tables);
         rows.index(this::index);
     }
 
@@ -184,6 +186,10 @@ final class DataTable {
     Usage usage(String name) {
         Content content = contents.get(name);
         return content == null ? Usage.NONE : content.usage;
+    }
+
+    Removals removals() {
+        return removals;
     }
 
     /** Returns the times at which taken elements return to their queues. */

@@ -226,6 +226,10 @@ final class Element<T> {
         };
     }
 
+    boolean isLong() {
+        return raw == Long.class;
+    }
+
     /** Returns whether this type is a record, whose encoding changes if its components change. */
     boolean isRecord() {
         return raw.isRecord();

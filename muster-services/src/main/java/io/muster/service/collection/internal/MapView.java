@@ -1,10 +1,8 @@
 package io.muster.service.collection.internal;
 
-import io.muster.options.OptionScope;
 import io.muster.service.collection.Change;
 import io.muster.service.collection.ReplicatedMap;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.WriteOutcomes;
 import java.time.Duration;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
@@ -153,16 +151,37 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
         return slots.compute(keys.encode(key), present -> function.apply(key, present));
     }
 
-    /** Loads a value as a cache does, which is no write of the caller's block. */
     @Override
-    public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> function) {
+    public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader, Duration ttl) {
+        return loader(key, loader, DataAccess.millis(ttl)).get();
+    }
+
+    @Override
+    public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> loader) {
+        return loader(key, loader, 0).getStored();
+    }
+
+    private Loader<V> loader(K key, Function<? super K, ? extends @Nullable V> function, long ttlMillis) {
         given(function);
-        V present = get(key);
-        V loaded = present == null ? function.apply(key) : null;
-        V other = loaded == null
-                ? present
-                : OptionScope.call(OptionScope.WITHOUT_KEY, () -> WriteOutcomes.ignore(() -> putIfAbsent(key, loaded)));
-        return other != null ? other : loaded;
+        return new Loader<>(slots, keys.encode(key), () -> function.apply(key), ttlMillis);
+    }
+
+    @Override
+    public long increment(K key, long delta, Duration ttl) {
+        if (!slots.values().isLong()) {
+            throw new UnsupportedOperationException("the values of '" + name() + "' are of the type "
+                    + slots.values().name() + ": increment needs Long. Declare that, or call merge");
+        }
+        long ttlMillis = DataAccess.millis(ttl);
+        Bytes bytes = keys.encode(key);
+        // Requires room only for a new entry, because an existing count may always change.
+        access.admit(bytes, Bytes.EMPTY);
+        if (access.write(new DataCommand.Increment(name(), access.type(), bytes, delta, ttlMillis))
+                instanceof DataReply.Count sum) {
+            return sum.value();
+        }
+        throw new ArithmeticException(
+                "adding " + delta + " to a count of '" + name() + "' would overflow; nothing was changed");
     }
 
     @Override
@@ -173,6 +192,17 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
 
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
+        return merge(key, value, function, 0);
+    }
+
+    @Override
+    public @Nullable V merge(
+            K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function, Duration ttl) {
+        return merge(key, value, function, DataAccess.millis(ttl));
+    }
+
+    private @Nullable V merge(
+            K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function, long ttlMillis) {
         given(function);
         // The function may change its second argument, so each attempt gets a copy.
         Bytes original = slots.values().encode(value);
@@ -180,7 +210,8 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
                 keys.encode(key),
                 present -> present == null
                         ? value
-                        : function.apply(present, slots.values().decode(original)));
+                        : function.apply(present, slots.values().decode(original)),
+                ttlMillis);
     }
 
     /**

@@ -112,6 +112,12 @@ record Slots<V>(DataAccess access, Element<V> values) {
     /** Replaces a value with a function of it. Null stands for no value. */
     @Nullable
     V compute(Bytes key, Function<@Nullable V, @Nullable V> function) {
+        return compute(key, function, 0);
+    }
+
+    /** Like the other {@code compute}, with a time to live for an entry that it creates. */
+    @Nullable
+    V compute(Bytes key, Function<@Nullable V, @Nullable V> function, long ttlMillis) {
         access.checkWritable();
         access.refuseKey("an update by a function");
         Runnable limit = access.contentionLimit();
@@ -120,8 +126,9 @@ record Slots<V>(DataAccess access, Element<V> values) {
             values.requireWhole(before);
             V value = function.apply(values.decodeOrNull(before));
             Bytes after = encode(value);
+            long ttl = before == null ? ttlMillis : DataCommand.KEEP_TTL;
             if (Objects.equals(before, after)
-                    || !(access.swap(key, before, after) instanceof DataReply.Unchanged present)) {
+                    || !(access.swap(key, before, after, ttl) instanceof DataReply.Unchanged present)) {
                 return value;
             }
             before = present.value();

@@ -42,7 +42,7 @@ record KeyedBlockCheck(
             + "ReplicatedCounter\\.(increment\\(|add\\(J\\)|set\\(|compareAndSet\\().*"
             + "|ReplicatedQueue\\.(add\\(Ljava/lang/Object;\\)|addAll\\().*"
             + "|Replicated(Map|Multimap|Set|List|PriorityQueue|Ref|Once)\\.(put\\w*|add\\w*|set|remove|clear)\\(.*"
-            + "|ReplicatedMap\\.(merge|compute|computeIfPresent)\\(.*"
+            + "|ReplicatedMap\\.(merge|compute|computeIfPresent|increment)\\(.*"
             + "|Jobs\\.enqueue\\(.*|JobType\\.(enqueue\\(Ljava/lang/Object;\\)|reschedule\\().*"
             + "|DurableTopic\\.publish.*|Workflow\\w+\\.signal\\(Ljava/lang/String;Ljava/lang/Object;\\).*))");
 
