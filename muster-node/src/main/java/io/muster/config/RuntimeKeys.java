@@ -29,7 +29,7 @@ public final class RuntimeKeys {
 
     public static final ConfigKey<Optional<Long>> HEAP = KEYS.size("muster.limits.heap", "16MiB", "1TiB")
             .optional("the JVM's maximum heap")
-            .describe("Heap for which a node sizes its buffers and the limit of its idempotency keys.");
+            .describe("Heap for which a node sizes its buffers, and its limits of idempotency keys and rate limiters.");
 
     public static final ConfigKey<Integer> QUEUE = KEYS.integer("muster.limits.queue", 1, 1_048_576)
             .component(config -> config.limits().queue())

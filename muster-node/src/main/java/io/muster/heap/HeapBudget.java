@@ -129,7 +129,7 @@ public final class HeapBudget {
                 : new HeapBudget(node.config(), new JvmHeap());
     }
 
-    /** Returns the heap for which this node sizes its buffers and the limit of its idempotency keys. */
+    /** Returns the heap for which this node sizes its buffers, and its limits of keys and rate limiters. */
     public long heap() {
         return heap;
     }

@@ -49,9 +49,13 @@ class CountLimitsTest {
 
     /** Starts the locks with a first state, which is quicker than as many writes. */
     private Services startLocks(Consumer<CommandHandler> fill) {
+        return startLocks("128MiB", fill);
+    }
+
+    private Services startLocks(String heap, Consumer<CommandHandler> fill) {
         cluster = new ServiceCluster(
                 1,
-                Map.of(),
+                Map.of("muster.limits.heap", heap),
                 handler -> {
                     fill.accept(handler);
                     return handler;
@@ -198,6 +202,19 @@ class CountLimitsTest {
             assertTrue(services.locks().rateLimiter("next-" + i, ofUser).tryAcquire());
         }
         assertThrows(OverloadedException.class, services.locks().rateLimiter("next-late", ofUser)::tryAcquire);
+    }
+
+    @Test
+    @Tag("deep")
+    void aLargerHeapHoldsMoreLimiters() {
+        Services services = startLocks("2GiB", handler -> IntStream.range(0, 100_000)
+                .forEach(i -> apply(handler, new RateCommand.Reserve("old-" + i, 5, CENTURY, 1, 0))));
+        assertEquals(List.of(), listed());
+        Rate daily = new Rate(1, Duration.ofDays(1));
+        for (int i = 0; i < 1100; i++) {
+            assertTrue(services.locks().rateLimiter("visitor-" + i, daily).tryAcquire());
+        }
+        assertFalse(cluster.on("n2").locks().rateLimiter("visitor-1099", daily).tryAcquire());
     }
 
     @Test

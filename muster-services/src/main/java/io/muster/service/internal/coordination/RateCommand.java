@@ -13,7 +13,10 @@ public sealed interface RateCommand extends CoordinationCommand {
     @Added(level = Levels.RATE_PERIODS)
     record AddPeriod(Reserve reserve) implements RateCommand {}
 
-    /** Like {@link AddPeriod}, but a limiter that the table has no room for may use the reserve of its rate. */
+    /**
+     * Like {@link AddPeriod}, for a table of {@code tableSize} limiters. A limiter that it has no room for may use the
+     * reserve of its rate.
+     */
     @Added(level = Levels.NO_LOCK_OUTS)
-    record BeyondTable(Reserve reserve) implements RateCommand {}
+    record BeyondTable(Reserve reserve, int tableSize) implements RateCommand {}
 }

@@ -1,16 +1,19 @@
 package io.muster.service.lock.internal;
 
 import io.muster.CallInterruptedException;
+import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.heap.HeapBudget;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.internal.coordination.CoordinationCommand;
@@ -37,6 +40,9 @@ final class RateLimiters {
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final Host host;
 
+    /** The size of the table, which only a member knows. The table does not grow in a full heap. */
+    private final ServiceQuery<Boolean, Integer> tableSize;
+
     /**
      * For each refused request, the monotonic time before which it cannot succeed. Until then, a repetition is refused
      * without a write.
@@ -48,6 +54,13 @@ final class RateLimiters {
     RateLimiters(ServiceGroup<CoordinationCommand, CoordinationReply> group) {
         this.group = group;
         this.host = group.host();
+        HeapBudget budget = HeapBudget.of(group.node());
+        this.tableSize = ServiceQuery.declare(
+                group,
+                "rate-table",
+                Boolean.class,
+                Integer.class,
+                none -> budget.isFull() ? RateTable.SIZE_MIN : RateTable.sizeFor(budget));
     }
 
     RateLimiter named(String name, Rate rate) {
@@ -115,8 +128,8 @@ final class RateLimiters {
         }
         if (reply instanceof CoordinationReply.Busy) {
             try {
-                reply = group.call(new RateCommand.BeyondTable(command));
-            } catch (NotReadyException olderMember) {
+                reply = group.call(new RateCommand.BeyondTable(command, tableSize.get(Consistency.LOCAL, true)));
+            } catch (NotReadyException | ServiceException olderMember) {
                 throw failure(demand, reply);
             }
         }
@@ -144,6 +157,6 @@ final class RateLimiters {
                             + demand.rate().period().toMillis() + " ms: use at most " + RateTable.PERIODS.max()
                             + " periods for a name");
         }
-        return new OverloadedException("the table of " + RateTable.NAMES.max() + " rate limiters", Driver.IDLE, null);
+        return new OverloadedException("the table of rate limiters, whose size follows the heap", Driver.IDLE, null);
     }
 }

@@ -4,6 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.codec.type.Added;
 import io.muster.config.CountLimits;
 import io.muster.config.CountLimits.Limit;
+import io.muster.heap.HeapBudget;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Table;
@@ -33,8 +34,11 @@ import org.jspecify.annotations.Nullable;
  * and its permits count in all of them.
  */
 public final class RateTable {
-    /** The limiters in use at a time, apart from those in the reserve. */
-    static final Limit NAMES = new Limit("rate limiters", 100_000, true, "use fewer names, or shorter periods");
+    /** The least size of the table, which holds the limiters in use apart from those in the reserve. */
+    static final int SIZE_MIN = 100_000;
+
+    /** The heap for each limiter of the table. It is several times what one takes, so most of the heap stays free. */
+    private static final int HEAP_PER_LIMITER = 2048;
 
     /**
      * The further limiters that each rate may have. The limiters of one purpose, such as those of all users, share a
@@ -137,10 +141,18 @@ public final class RateTable {
         });
     }
 
+    /** Returns the size of the table that a member's heap allows. */
+    static int sizeFor(HeapBudget budget) {
+        return Math.clamp(budget.heap() / HEAP_PER_LIMITER, SIZE_MIN, Integer.MAX_VALUE - RESERVE_MAX);
+    }
+
     /** Reports the counts of this table, which {@code group} holds. */
     public void watch(ServiceGroup<?, ?> group) {
         CountLimits limits = CountLimits.of(group.node());
-        limits.watch(NAMES, () -> group.local(windows::size));
+        String remedy = "use fewer names or shorter periods, or raise the heap";
+        limits.watch(
+                new Limit("rate limiters", sizeFor(HeapBudget.of(group.node())), true, remedy),
+                () -> group.local(windows::size));
         limits.watchEach(
                 PERIODS,
                 () -> group.local(() -> further.stream()
@@ -176,7 +188,8 @@ public final class RateTable {
             return new CoordinationReply.OtherPeriod(longest.period());
         }
         Share share = new Share(command.limit(), command.periodMillis());
-        boolean full = windows.size() - reserve.size() >= NAMES.max();
+        int size = rate instanceof RateCommand.BeyondTable beyond ? beyond.tableSize() : SIZE_MIN;
+        boolean full = windows.size() - reserve.size() >= size;
         if (full && !(rate instanceof RateCommand.BeyondTable && hasReserve(share))) {
             return new CoordinationReply.Busy();
         }
