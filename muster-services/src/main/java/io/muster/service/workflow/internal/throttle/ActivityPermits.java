@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the activities that run on this node, first come, first served. An activity holds no permit while it waits for
- * a service. A thread that ignores its interrupt is abandoned, and counts against a bound of its own instead. This
+ * Bounds the activities that run on this node, and shares the permits by a {@link FairQueue}. An activity holds no
+ * permit while it waits for a service. A thread that ignores its interrupt is abandoned, and counts against a bound of its own instead. This
  * class is thread-safe.
  */
 public final class ActivityPermits {
@@ -42,12 +42,15 @@ public final class ActivityPermits {
     private final HeapGate gate;
     private final int capacity;
     private final BurstThrottle throttle;
-    private final ArrayDeque<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
+    private final FairQueue<Turn> waiting = new FairQueue<>();
+    private final ArrayDeque<Turn> resuming = new ArrayDeque<>();
     private final Set<Permit> attended = new LinkedHashSet<>();
     private final Map<String, Integer> waitersByActivity = new ConcurrentHashMap<>();
     private long movedAt;
     private int used;
     private int abandoned;
+
+    private record Turn(String activity, CompletableFuture<Boolean> granted) {}
 
     /** Creates the given number of permits. */
     public ActivityPermits(MusterNode node, int capacity, BurstThrottle throttle, HeapGate gate) {
@@ -111,11 +114,11 @@ public final class ActivityPermits {
             }
             holder.onBlocked().accept(false);
             try {
-                if (!take(true)) {
-                    overdraw();
+                if (!take(holder.activity(), true)) {
+                    overdraw(holder.activity());
                 }
             } catch (InterruptedException e) {
-                overdraw();
+                overdraw(holder.activity());
                 Thread.currentThread().interrupt();
             }
             synchronized (ActivityPermits.this) {
@@ -135,7 +138,7 @@ public final class ActivityPermits {
                 if (attended.remove(this)) {
                     giveBack();
                 } else if (abandoned-- > abandonedMax()) {
-                    release();
+                    release(holder.activity());
                 }
             }
         }
@@ -143,7 +146,7 @@ public final class ActivityPermits {
         private void giveBack() {
             if (held) {
                 held = false;
-                release();
+                release(holder.activity());
             }
         }
 
@@ -160,7 +163,7 @@ public final class ActivityPermits {
         BurstThrottle.Permit admission = throttle.acquire(holder.activity());
         try {
             waitersByActivity.merge(holder.activity(), 1, Integer::sum);
-            var unused = take(false);
+            var unused = take(holder.activity(), false);
         } catch (InterruptedException e) {
             admission.release();
             throw e;
@@ -203,7 +206,7 @@ public final class ActivityPermits {
             return false;
         }
         if (++abandoned > abandonedMax()) {
-            overdraw();
+            overdraw(permit.holder.activity());
         }
         permit.giveBack();
         permit.admission.release();
@@ -219,22 +222,22 @@ public final class ActivityPermits {
      * Waits for a permit, and returns whether it got one. Work that has begun goes first and waits only briefly: its
      * timeout is running, and the holders of the permits may need its connection or its lock.
      */
-    private boolean take(boolean begun) throws InterruptedException {
-        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+    private boolean take(String activity, boolean begun) throws InterruptedException {
+        Turn turn = new Turn(activity, new CompletableFuture<>());
         synchronized (this) {
-            if (used < capacity) {
-                used++;
-                return true;
-            }
-            movedAt = waiting.isEmpty() ? host.nanoTime() : movedAt;
+            movedAt = queued() == 0 ? host.nanoTime() : movedAt;
             if (begun) {
-                waiting.addFirst(turn);
+                resuming.addFirst(turn);
             } else {
-                waiting.addLast(turn);
+                waiting.add(activity, turn);
+            }
+            grant();
+            if (turn.granted().isDone()) {
+                return true;
             }
         }
         try {
-            while (!Waits.done(host, turn, begun ? RESUME_WAIT : Duration.ofMinutes(1))) {
+            while (!Waits.done(host, turn.granted(), begun ? RESUME_WAIT : Duration.ofMinutes(1))) {
                 if (begun) {
                     return !leave(turn);
                 }
@@ -242,35 +245,47 @@ public final class ActivityPermits {
             return true;
         } catch (InterruptedException e) {
             if (!leave(turn)) {
-                release();
+                release(activity);
             }
             throw e;
         }
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // futures have identity
-    private synchronized boolean leave(CompletableFuture<Boolean> turn) {
-        return waiting.remove(turn);
+    private synchronized boolean leave(Turn turn) {
+        return waiting.remove(turn.activity(), turn) || resuming.remove(turn);
+    }
+
+    private int queued() {
+        return waiting.size() + resuming.size();
     }
 
     /** Takes a permit even beyond the capacity. No further one is granted until the excess has been released. */
-    private synchronized void overdraw() {
+    private synchronized void overdraw(String activity) {
         used++;
+        waiting.count(activity, 1);
     }
 
-    private synchronized void release() {
-        CompletableFuture<Boolean> next = used > capacity ? null : waiting.poll();
-        if (next == null) {
-            used--;
-        } else {
+    private synchronized void release(String activity) {
+        used--;
+        waiting.count(activity, -1);
+        grant();
+    }
+
+    private void grant() {
+        while (used < capacity) {
+            Turn next = resuming.isEmpty() ? waiting.poll(capacity - used) : resuming.poll();
+            if (next == null) {
+                return;
+            }
+            overdraw(next.activity());
             movedAt = host.nanoTime();
-            next.complete(true);
+            next.granted().complete(true);
         }
     }
 
     /** Returns the text that an execution's {@code describe()} shows while an attempt waits for a permit. */
     public synchronized String describeWait(String node) {
-        if (waiting.isEmpty() && throttle.waiting() > 0) {
+        if (queued() == 0 && throttle.waiting() > 0) {
             return "its turn on node '" + node
                     + "', which protects the connection pool (see muster.workflow.burst-activities)";
         }
@@ -281,7 +296,7 @@ public final class ActivityPermits {
 
     /** Returns the activities that get no permit because others hold all. One that holds some has only a backlog. */
     public synchronized List<Stall> stalls() {
-        if (waiting.isEmpty()) {
+        if (queued() == 0) {
             return List.of();
         }
         Set<String> holders = attended.stream()
@@ -309,6 +324,6 @@ public final class ActivityPermits {
 
     /** Returns how many attempts wait for a permit or for the throttle. */
     public synchronized long waiting() {
-        return (long) waiting.size() + throttle.waiting();
+        return (long) queued() + throttle.waiting();
     }
 }

@@ -446,7 +446,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                         || !launch.given().letsBeginAtOnce())) {
             change(start.key(), context, run -> run.launch(launch));
         } else {
-            context.wakeWorker(new Notice.Ready(origin.serial()));
+            context.wakeWorker(new Notice.Ready(origin.serial(), start.key().type()));
         }
         context.wakeWorker(new Notice.Started(start.key().type()));
         return new JournalReply(

@@ -302,11 +302,11 @@ public final class JournalTables {
         return inState(state).size();
     }
 
-    /** Returns the serials of the running executions that meet a condition. */
-    public List<Long> running(BiPredicate<RunKey, Execution> wanted) {
+    /** Returns the running executions that meet a condition. */
+    public List<Notice.Ready> running(BiPredicate<RunKey, Execution> wanted) {
         return inState(WorkflowState.RUNNING).stream()
                 .filter(key -> wanted.test(key, executions.require(key)))
-                .map(key -> executions.require(key).serial())
+                .map(key -> new Notice.Ready(executions.require(key).serial(), key.type()))
                 .toList();
     }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** What apply tells the leader's worker. */
 public sealed interface Notice {
     /** A run can go on, or was terminated. */
-    record Ready(long serial) implements Notice {}
+    record Ready(long serial, String type) implements Notice {}
 
     /** An execution has been created. */
     record Started(String type) implements Notice {}

@@ -135,7 +135,7 @@ final class RunEdit {
             tables.executions.put(key, after);
         }
         if (wake) {
-            context.wakeWorker(new Notice.Ready(origin.serial()));
+            context.wakeWorker(new Notice.Ready(origin.serial(), key.type()));
         }
         if (large(length, bytes) && !large(before.length(), before.bytes())) {
             context.wakeWorker(new Notice.Large(key));

@@ -37,11 +37,11 @@ import io.muster.service.workflow.internal.journal.state.Notice;
 import io.muster.service.workflow.internal.journal.state.Origin;
 import io.muster.service.workflow.internal.journal.state.RunKey;
 import io.muster.service.workflow.internal.journal.state.RunTickets;
+import io.muster.service.workflow.internal.throttle.FairQueue;
 import io.muster.spi.Tracer;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,8 +57,8 @@ public final class JournalWorker implements PartWorker {
     private final JournalEngine engine;
     private final ClosedStore store;
     private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
-    private final Map<Long, Wakeup> live = new HashMap<>();
-    private final LinkedHashSet<Long> queued = new LinkedHashSet<>();
+    private final Map<Long, Live> live = new HashMap<>();
+    private final FairQueue<Notice.Ready> queued = new FairQueue<>();
     /**
      * For each run, how many of its activities wait for a Muster service. Such runs do not count against the thread
      * limit, because they may be waiting for a queued run.
@@ -71,6 +71,8 @@ public final class JournalWorker implements PartWorker {
     private final LossLog losses;
     private final Outcomes outcomes;
     private volatile int reportedFields;
+
+    private record Live(String type, Wakeup wakeup) {}
 
     private record Found(RunKey key, Execution execution) {}
 
@@ -109,7 +111,7 @@ public final class JournalWorker implements PartWorker {
     @Override
     public void notice(Object notice) {
         switch ((Notice) notice) {
-            case Notice.Ready ready -> offer(ready.serial());
+            case Notice.Ready ready -> offer(ready);
             case Notice.Started started -> engine.telemetry().started(started.type());
             case Notice.Closed closed -> report(closed);
             case Notice.CancelledAgain again ->
@@ -206,32 +208,44 @@ public final class JournalWorker implements PartWorker {
         }
     }
 
-    private synchronized void offer(long serial) {
-        Wakeup wakeup = live.get(serial);
-        if (wakeup != null) {
-            wakeup.signal();
+    private synchronized void offer(Notice.Ready ready) {
+        Live run = live.get(ready.serial());
+        if (run != null) {
+            run.wakeup().signal();
         } else if (!engine.catalog().held() && !leader.isPaused()) {
-            queued.add(serial);
+            queued.add(ready.type(), ready);
             startQueued();
         }
     }
 
     /** Counts the begin or the end of an activity's wait for a service. */
     synchronized void blocked(long serial, boolean begins) {
+        countThread(serial, -1);
         blocked.merge(serial, begins ? 1 : -1, Integer::sum);
         blocked.remove(serial, 0);
+        countThread(serial, 1);
         startQueued();
     }
 
+    /** Changes the share of a run's type, if the run counts against the thread limit. */
+    private void countThread(long serial, int change) {
+        Live run = live.get(serial);
+        if (run != null && !blocked.containsKey(serial)) {
+            queued.count(run.type(), change);
+        }
+    }
+
     private void startQueued() {
-        while (live.size() - blocked.size() < THREADS_MAX
-                && !queued.isEmpty()
-                && space.hasRoom(live.size() - blocked.size())) {
-            long serial = queued.removeFirst();
+        while (queued.size() > 0 && space.hasRoom(live.size() - blocked.size())) {
+            Notice.Ready next = queued.poll(THREADS_MAX - live.size() + blocked.size());
+            if (next == null) {
+                return;
+            }
             Wakeup wakeup = new Wakeup(leader.node().host());
-            if (leader.start("muster-workflow", () -> serve(serial, wakeup))) {
-                live.put(serial, wakeup);
-                space.onStarted(serial);
+            if (leader.start("muster-workflow", () -> serve(next, wakeup))) {
+                live.put(next.serial(), new Live(next.type(), wakeup));
+                countThread(next.serial(), 1);
+                space.onStarted(next.serial());
             }
         }
     }
@@ -259,7 +273,8 @@ public final class JournalWorker implements PartWorker {
         });
     }
 
-    private void serve(long serial, Wakeup wakeup) throws InterruptedException {
+    private void serve(Notice.Ready ready, Wakeup wakeup) throws InterruptedException {
+        long serial = ready.serial();
         boolean replayed;
         try {
             Found found = runnable(serial);
@@ -267,6 +282,7 @@ public final class JournalWorker implements PartWorker {
             replayed = found == null || take(found.key(), found.execution(), wakeup);
         } finally {
             synchronized (this) {
+                countThread(serial, -1);
                 live.remove(serial);
                 space.onEnded(serial);
                 startQueued();
@@ -274,7 +290,7 @@ public final class JournalWorker implements PartWorker {
         }
         // Offers the run again, because a notice that came while its thread was unwinding has started no replay.
         if (replayed && leader.accepting() && runnable(serial) != null) {
-            offer(serial);
+            offer(ready);
         }
     }
 
