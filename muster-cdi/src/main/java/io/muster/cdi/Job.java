@@ -36,6 +36,12 @@ public @interface Job {
     /** {@return the further attempts after a failed one} */
     int retries() default 0;
 
+    /**
+     * {@return the name of the job that is enqueued, once, when this one ends as failed; by default there is none} That
+     * job has the same type of argument. It gets the argument, and the cause from {@code ActivityContext.cause()}.
+     */
+    String onFailure() default "";
+
     /** {@return how the delay between attempts grows} */
     Backoff backoff() default Backoff.EXPONENTIAL;
 

@@ -23,7 +23,9 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +43,15 @@ final class JobBinding implements ServiceBinding {
             Class<?> bean,
             Method method,
             JobOptions options,
-            @Nullable Duration keyWindow) {}
+            @Nullable Duration keyWindow) {
+        String name() {
+            return JobClient.nameOf(bean, method, options);
+        }
+
+        void addTo(WorkflowCatalog catalog) {
+            var unused = JobClient.add(catalog, bean, method, options, keyWindow, arguments -> null);
+        }
+    }
 
     @Override
     public void inspect(InjectionSite site, Inspection inspection) {
@@ -91,16 +101,50 @@ final class JobBinding implements ServiceBinding {
                     AttemptOptions.duration("retention", job.retention(), inspection),
                     AttemptOptions.of(method, job, inspection));
             Duration keyWindow = AttemptOptions.keyWindow(job.keyWindow(), inspection);
-            var unused = JobClient.add(trial, bean, method, options, keyWindow, arguments -> null);
+            new Found(bean, method, options, keyWindow).addTo(trial);
             inspection.names().add(Kind.JOB, bean, method, job.name());
-            jobs.add(new Found(bean, method, options, keyWindow));
+            jobs.add(new Found(bean, method, options.withOnFailure(job.onFailure()), keyWindow));
         } catch (IllegalArgumentException e) {
-            inspection
-                    .problems()
-                    .error(
-                            DeploymentErrors.JOB_OPTIONS,
-                            bean.getSimpleName() + "." + method.getName(),
-                            String.valueOf(e.getMessage()));
+            refuse(bean, method, String.valueOf(e.getMessage()), inspection);
+        }
+    }
+
+    private static void refuse(Class<?> bean, Method method, String problem, Inspection inspection) {
+        inspection
+                .problems()
+                .error(DeploymentErrors.JOB_OPTIONS, bean.getSimpleName() + "." + method.getName(), problem);
+    }
+
+    /** Puts each job behind the one that its failure enqueues, as a catalog requires, and checks that pair. */
+    @Override
+    public void finish(Inspection inspection) {
+        if (jobs.stream().allMatch(job -> job.options().onFailure().isEmpty())) {
+            return;
+        }
+        Map<String, Found> left = new LinkedHashMap<>();
+        jobs.forEach(job -> left.put(job.name(), job));
+        jobs.clear();
+        WorkflowCatalog ordered = new WorkflowCatalog();
+        while (!left.isEmpty()) {
+            List<Found> ready = left.values().stream()
+                    .filter(job -> !left.containsKey(job.options().onFailure()))
+                    .toList();
+            if (ready.isEmpty()) {
+                Found first = left.values().iterator().next();
+                String problem = "the onFailure jobs of " + left.keySet() + " form a cycle, so a failure could enqueue"
+                        + " jobs forever. Remove the onFailure of the last job";
+                refuse(first.bean(), first.method(), problem, inspection);
+                return;
+            }
+            for (Found job : ready) {
+                left.remove(job.name());
+                try {
+                    job.addTo(ordered);
+                    jobs.add(job);
+                } catch (IllegalArgumentException e) {
+                    refuse(job.bean(), job.method(), String.valueOf(e.getMessage()), inspection);
+                }
+            }
         }
     }
 

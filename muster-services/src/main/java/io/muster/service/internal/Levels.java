@@ -83,6 +83,9 @@ public final class Levels {
     /** Collections: loads that respect removals, and counts with an expiry. */
     public static final int CACHES = 9;
 
+    /** Shards: a job that the failure of another enqueues. */
+    public static final int FAILURE_JOBS = 9;
+
     /** The floor of the shards, of the topics, and of the locks and schedules. */
     public static final int FLOOR = 8;
 

@@ -17,6 +17,9 @@ public interface ActivityContext {
     /** {@return the key of the execution} */
     String workflowKey();
 
+    /** {@return why the job has failed whose {@code onFailure} has enqueued this one; otherwise empty} */
+    Optional<String> cause();
+
     /** {@return the connection of an activity with {@code sql = true}; it cannot be committed or closed} */
     Connection connection();
 

@@ -63,10 +63,14 @@ public final class JobClient implements Jobs {
             JobOptions options,
             @Nullable Duration keyWindow,
             ActivityType.Body body) {
-        String name = options.name().isEmpty() ? bean.getSimpleName() + "." + method.getName() : options.name();
         WorkflowOptions identity = new WorkflowOptions(
-                PREFIX + name, 1, options.retention(), options.attempts().queue());
-        return catalog.addJob(identity, keyWindow, options.attempts(), bean, method, body);
+                PREFIX + nameOf(bean, method, options), 1, options.retention(), options.attempts().queue());
+        return catalog.addJob(identity, keyWindow, options.attempts(), options.onFailure(), bean, method, body);
+    }
+
+    /** Returns the name of a job, without the prefix of its workflow. */
+    public static String nameOf(Class<?> bean, Method method, JobOptions options) {
+        return options.name().isEmpty() ? bean.getSimpleName() + "." + method.getName() : options.name();
     }
 
     /** Declares a method of a bean class as a job of this node. */

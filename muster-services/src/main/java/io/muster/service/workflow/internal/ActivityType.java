@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.CallInterruptedException;
 import io.muster.ServiceException;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.TypeCodec;
@@ -167,8 +168,12 @@ public final class ActivityType implements RecordedArguments.Callee {
     }
 
     /** Returns the failure of an attempt that has exceeded its timeout. */
-    public TimeoutException timedOut(Duration limit) {
-        TimeoutException late = new TimeoutException("the attempt did not finish within " + limit);
+    public TimeoutException timedOut(Duration limit, @Nullable Throwable thrown) {
+        // A call that the code has made after the interrupt, such as a last notice, must not fail in silence.
+        String call = thrown instanceof CallInterruptedException failed
+                ? ", and its interrupt has ended a call to Muster: " + failed.getMessage()
+                : "";
+        TimeoutException late = new TimeoutException("the attempt did not finish within " + limit + call);
         // The stack trace would show only the engine's frames.
         late.setStackTrace(new StackTraceElement[0]);
         return late;

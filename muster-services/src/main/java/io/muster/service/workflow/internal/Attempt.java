@@ -27,6 +27,9 @@ public record Attempt(
         @Nullable Connection transaction,
         Environment environment)
         implements ActivityContext {
+    /** The name under which the context of a job stores its {@link #cause}. */
+    public static final String CAUSE = "muster.cause";
+
     /**
      * What an engine provides to an attempt.
      *
@@ -51,6 +54,11 @@ public record Attempt(
     /** Returns this context with a connection. */
     public Attempt with(Connection connection) {
         return new Attempt(key, attempt, token, workflowKey, connection, environment);
+    }
+
+    @Override
+    public Optional<String> cause() {
+        return Optional.ofNullable(environment.context().get(CAUSE));
     }
 
     @Override

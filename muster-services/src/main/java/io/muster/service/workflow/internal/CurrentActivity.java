@@ -48,6 +48,11 @@ public final class CurrentActivity implements ActivityContext {
     }
 
     @Override
+    public Optional<String> cause() {
+        return current().cause();
+    }
+
+    @Override
     public Connection connection() {
         return current().connection();
     }

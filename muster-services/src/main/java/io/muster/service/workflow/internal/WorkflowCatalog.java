@@ -10,6 +10,7 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.UserValues;
 import io.muster.service.internal.WriteScope;
 import io.muster.service.internal.builds.Definition;
 import io.muster.service.internal.builds.WaitingWork;
@@ -55,6 +56,11 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     private final List<Consumer<WorkflowParked>> listeners = new CopyOnWriteArrayList<>();
     private final Set<Class<?>> implementations = ConcurrentHashMap.newKeySet();
     private final CallContexts contexts;
+
+    /** For each job that has one, the job that its failure enqueues. That was added earlier, so there is no cycle. */
+    private final Map<String, WorkflowType> failureJobs = new ConcurrentHashMap<>();
+
+    private final Map<String, Type> jobArguments = new HashMap<>();
     private volatile @Nullable WorkflowMonitor monitor;
 
     private volatile boolean complete;
@@ -196,6 +202,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
             WorkflowOptions options,
             @Nullable Duration keyWindow,
             ActivityOptions attempts,
+            String onFailure,
             Class<?> bean,
             Method method,
             ActivityType.Body body) {
@@ -206,6 +213,8 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         if (parameters.length > 1) {
             throw new IllegalArgumentException("has " + parameters.length + " parameters. Put them into one record");
         }
+        Type argumentType = parameters.length == 0 ? Void.class : parameters[0];
+        WorkflowType failureJob = onFailure.isEmpty() ? null : requireFailureJob(onFailure, argumentType);
         ActivityType activity = new ActivityType(name, attempts, bean, method, payloads, body, true);
         WorkflowCode<@Nullable Object, @Nullable Void> code = (argument, wf) -> {
             var unused = activity.call(parameters.length == 0 ? new Object[0] : new @Nullable Object[] {argument});
@@ -217,11 +226,33 @@ public final class WorkflowCatalog implements WorkflowRegistry {
                 options,
                 keyWindow,
                 replay -> replay.apply(code),
-                parameters.length == 0 ? Void.class : parameters[0]);
+                argumentType);
+        jobArguments.put(name, argumentType);
+        if (failureJob != null) {
+            failureJobs.put(name, failureJob);
+        }
         activities.put(name, activity);
         workflows.put(name, added);
         waiting.builds().define(bean, Definition.workflow(name, options.version()));
         return added;
+    }
+
+    private WorkflowType requireFailureJob(String name, Type argument) {
+        Type taken = jobArguments.get(WorkflowType.JOB_PREFIX + name);
+        if (taken == null) {
+            throw new IllegalArgumentException("its onFailure is '" + Names.shown(name, 100) + "', but no other job"
+                    + " has that name. Use the name of a job, by default Class.method; without CDI, register it first");
+        }
+        if (!UserValues.boxed(taken).getTypeName().equals(UserValues.boxed(argument).getTypeName())) {
+            throw new IllegalArgumentException("its onFailure job '" + name + "' takes " + taken.getTypeName()
+                    + ", and would get " + argument.getTypeName() + ". Give both methods the same parameter");
+        }
+        return Objects.requireNonNull(workflows.get(WorkflowType.JOB_PREFIX + name));
+    }
+
+    /** Returns the job that the failure of a job enqueues, or null. */
+    public @Nullable WorkflowType failureJobOf(String type) {
+        return failureJobs.get(type);
     }
 
     private static void checkName(String what, String name, Set<String> taken) {

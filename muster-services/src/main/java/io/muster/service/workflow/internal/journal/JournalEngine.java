@@ -187,6 +187,12 @@ public final class JournalEngine implements WorkflowEngine {
         starter.checkRoom(start, key);
     }
 
+    /** Returns what the failure of a job enqueues, or null. */
+    public JournalCommand.@Nullable FailureJob failureJobOf(String type) {
+        WorkflowType job = catalog.failureJobOf(type);
+        return job == null ? null : starter.failureJob(job);
+    }
+
     /** Returns the receiver of the starts of writes. {@code external} is null unless another engine is configured. */
     public StartReceiver receiver(@Nullable Starts external) {
         return new JournalReceiver(this, client, starter, external);

@@ -17,6 +17,7 @@ import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.internal.StoredStart;
 import io.muster.service.workflow.internal.WorkflowEngine;
@@ -25,6 +26,7 @@ import io.muster.service.workflow.internal.journal.state.JournalCommand;
 import io.muster.service.workflow.internal.journal.state.JournalQueries;
 import io.muster.service.workflow.internal.journal.state.JournalReply;
 import io.muster.service.workflow.internal.journal.state.JournalState;
+import io.muster.service.workflow.internal.journal.state.Origin;
 import io.muster.service.workflow.internal.journal.state.RunKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -207,6 +209,14 @@ final class JournalStarter {
         UUID runId = Objects.requireNonNull(reply.runId());
         engine.telemetry().linkStart(key, runId, start.context());
         return new WorkflowEngine.Launched(runId.toString(), reply.created());
+    }
+
+    JournalCommand.FailureJob failureJob(WorkflowType job) {
+        long order = engine.catalog().monitor().nextOrder();
+        var plain = new WorkflowEngine.Launch(StartOptions.DEFAULT, new TreeMap<>(), null, order, null, false);
+        JournalCommand.Launch launch = Objects.requireNonNull(launch(StoredStart.of(job, Bytes.EMPTY, plain), null));
+        return new JournalCommand.FailureJob(
+                job.name(), Origin.Spec.of(job, Bytes.EMPTY), launch.given().admission());
     }
 
     JournalCommand.Start command(RunKey key, StoredStart start, boolean moves) {

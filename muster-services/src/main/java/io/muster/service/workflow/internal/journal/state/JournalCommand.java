@@ -310,7 +310,7 @@ public sealed interface JournalCommand {
                 case Park park -> new Park(Names.shown(park.reason(), 150), park.retry(), null);
                 case Note note -> new Note(Names.shown(note.stall(), 150));
                 case End end ->
-                    new End(end.state(), end.result(), Names.shown(end.failure(), 150), null, end.rejected());
+                    new End(end.state(), end.result(), Names.shown(end.failure(), 150), null, end.rejected(), end.then());
                 case Attempted attempt
                 when attempt.fault() != null ->
                     new Attempted(
@@ -461,7 +461,15 @@ public sealed interface JournalCommand {
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Unchanged() implements Progress {}
 
-    /** Closes the execution; {@code rejected} tells that its own code has thrown a {@code WorkflowFailure}. */
+    /** The job that a failed one enqueues. Apply adds the key, the argument and the context. */
+    record FailureJob(String type, Origin.Spec spec, @Nullable Admission admission) {}
+
+    /**
+     * Closes the execution.
+     *
+     * @param rejected whether its own code has thrown a {@code WorkflowFailure}
+     * @param then the job that this entry enqueues, or null
+     */
     record End(
             WorkflowState state,
             Bytes result,
@@ -470,16 +478,17 @@ public sealed interface JournalCommand {
             @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
             Fault fault,
 
-            @Added(level = Levels.TIME_OF_DAY) boolean rejected)
+            @Added(level = Levels.TIME_OF_DAY) boolean rejected,
+            @Added(level = Levels.FAILURE_JOBS) @Nullable FailureJob then)
             implements Progress {
         /** Creates an end that is no rejection. */
         public End(WorkflowState state, Bytes result, String failure, @Nullable Fault fault) {
-            this(state, result, failure, fault, false);
+            this(state, result, failure, fault, false, null);
         }
 
         @Override
         public Progress withoutDetails() {
-            return new End(state, result, failure, null, rejected);
+            return new End(state, result, failure, null, rejected, then);
         }
     }
 

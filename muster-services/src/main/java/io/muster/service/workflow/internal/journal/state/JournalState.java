@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,10 +47,12 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
 
     private final JournalTables tables;
     private final Eviction eviction;
+    private final IntSupplier level;
 
     private JournalState(PartTables declared, ClosedStore store, ScheduleRef.Sender schedules, Outcomes outcomes) {
         tables = new JournalTables(declared, store, schedules, outcomes);
-        eviction = new Eviction(tables, declared::level);
+        level = declared::level;
+        eviction = new Eviction(tables, level);
     }
 
     /** Returns the part with a record of outcomes that no other shard part shares. */
@@ -66,6 +69,11 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                 JournalCommand.class,
                 JournalReply.class,
                 declared -> new JournalState(declared, store, schedules, outcomes));
+    }
+
+    /** Returns the command level of the shard. */
+    public int level() {
+        return level.getAsInt();
     }
 
     /** Returns the tables. Only apply may change them. */

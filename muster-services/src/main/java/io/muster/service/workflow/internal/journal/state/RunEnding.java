@@ -2,14 +2,18 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Levels;
+import io.muster.service.internal.Names;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.Attempt;
 import io.muster.service.workflow.internal.WorkflowMonitor;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** The changes that end a run during apply: its close, and its continuation as a new one. */
@@ -36,8 +40,26 @@ record RunEnding(RunEdit run) {
         if (!mayContinue || !deliverLateSignal()) {
             run.fault = end.fault();
             run.rejected = end.rejected();
+            if (end.then() != null) {
+                enqueue(end.then(), end.failure());
+            }
             close(end.state(), end.result(), end.failure());
         }
+    }
+
+    /** Enqueues the job for this failure. Its key has the round, because a job that is retried may fail again. */
+    private void enqueue(JournalCommand.FailureJob job, String cause) {
+        RunKey key = new RunKey(
+                job.type(), Names.shown(run.key.key(), 200) + "~" + run.origin.runId() + "~" + run.extras.round());
+        Bytes argument = run.origin.spec().input();
+        Origin.Spec spec = new Origin.Spec(
+                job.spec().version(), job.spec().retention(), argument, job.spec().keyWindow());
+        Extras.Given failed = run.extras.given();
+        SortedMap<String, String> context = new TreeMap<>(failed.context());
+        context.put(Attempt.CAUSE, cause);
+        var launch = JournalCommand.Launch.of(
+                new Extras.Given(failed.attributes(), context, 0, "", job.admission(), null));
+        run.sendTo(key, new JournalCommand.Start(key, spec, Bytes.hash64(argument.array()), null, launch));
     }
 
     /**

@@ -268,7 +268,7 @@ final class ActivityRun {
             } finally {
                 boolean late = leave();
                 // An interrupted attempt counts as timed out even if it returns, as its work may be half done.
-                result = late ? timeout() : result;
+                result = late ? timeout(result instanceof SqlSteps.Failed failed ? failed.cause() : null) : result;
                 deactivate.run();
                 span.end(
                         switch (result) {
@@ -415,8 +415,8 @@ final class ActivityRun {
         return timedOut;
     }
 
-    private SqlSteps.Failed timeout() {
-        return new SqlSteps.Failed(type.timedOut(limit));
+    private SqlSteps.Failed timeout(@Nullable Throwable thrown) {
+        return new SqlSteps.Failed(type.timedOut(limit, thrown));
     }
 
     /** Interrupts an overdue attempt, and fails it if it does not return. Returns the time until the next check. */
@@ -452,7 +452,7 @@ final class ActivityRun {
 
     private Duration failWithoutCode() throws InterruptedException {
         progress.end();
-        write(timeout());
+        write(timeout(null));
         finished = true;
         return Duration.ZERO;
     }

@@ -5,6 +5,7 @@ import io.muster.codes.ServiceCodes;
 import io.muster.heap.HeapBudget;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Tokens;
@@ -346,6 +347,9 @@ public final class JournalWorker implements PartWorker {
                 ending = new Ending.Parked(
                         ReplaySteps.CANCELLATION_REFUSED + parked.reason(), parked.cause(), parked.retry());
             }
+            if (awaitsUpgrade(key, run, ending)) {
+                return false;
+            }
             if (ending != null) {
                 steps.handOverValues();
                 writer.endsAt(steps.retryPoint());
@@ -356,6 +360,21 @@ public final class JournalWorker implements PartWorker {
             residents.release(run.serial());
         }
         return !steps.stalled();
+    }
+
+    /** Lets a job that has failed stay open while a member would drop the job that its failure enqueues. */
+    private boolean awaitsUpgrade(RunKey key, Execution run, @Nullable Ending ending) throws InterruptedException {
+        boolean waits = hasFailed(ending)
+                && engine.catalog().failureJobOf(key.type()) != null
+                && leader.read(JournalState::level) < Levels.FAILURE_JOBS;
+        if (waits) {
+            letWait(run, "the upgrade of all members, which its onFailure job needs");
+        }
+        return waits;
+    }
+
+    private static boolean hasFailed(@Nullable Ending ending) {
+        return ending instanceof Ending.Closed closed && closed.state() == WorkflowState.FAILED;
     }
 
     private void awaitCode(RunKey key, Execution run, @Nullable WorkflowType type) throws InterruptedException {
@@ -440,7 +459,13 @@ public final class JournalWorker implements PartWorker {
         JournalCommand.Progress progress =
                 switch (ending) {
                     case Ending.Closed end ->
-                        new JournalCommand.End(end.state(), end.result(), end.failure(), end.fault(), end.rejected());
+                        new JournalCommand.End(
+                                end.state(),
+                                end.result(),
+                                end.failure(),
+                                end.fault(),
+                                end.rejected(),
+                                hasFailed(end) ? engine.failureJobOf(key.type()) : null);
                     case Ending.Continued next -> new JournalCommand.Continue(Origin.Spec.of(type, next.input()));
                     case Ending.Parked parked ->
                         new JournalCommand.Park(
