@@ -1,6 +1,7 @@
 package io.muster.cdi.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import io.muster.cdi.Job;
 import io.muster.cdi.Workflow;
@@ -65,6 +66,16 @@ class JobBindingTest {
             return number;
         }
 
+        @Job(onFailure = "bounced")
+        void bounce(Mail mail) throws IOException {
+            throw new IOException("no such user");
+        }
+
+        @Job(name = "bounced")
+        void bounced(Mail mail) {
+            sent.add(mail.to() + ": " + attempt.cause().orElseThrow());
+        }
+
         List<String> sent() {
             return sent;
         }
@@ -104,6 +115,13 @@ class JobBindingTest {
                 .flatMap(node -> sim.bean(node, Mailer.class).sent().stream())
                 .sorted()
                 .toList();
+    }
+
+    @Test
+    void aFailureEnqueuesTheJobThatItNames(Sim sim) {
+        sim.bean("n1", Jobs.class).enqueue(Mailer::bounce, new Mail("ann"));
+        sim.advance(Duration.ofSeconds(5));
+        assertLinesMatch(List.of("ann: .*no such user"), sent(sim));
     }
 
     @Test

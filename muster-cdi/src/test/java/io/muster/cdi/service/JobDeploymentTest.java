@@ -38,6 +38,21 @@ class JobDeploymentTest {
         @Job
         void opaque(Object value) {}
 
+        @Job(onFailure = "nobody")
+        void orphan() {}
+
+        @Job(onFailure = "Chores.pong")
+        void ping() {}
+
+        @Job(onFailure = "Chores.ping")
+        void pong() {}
+
+        @Job(onFailure = "Chores.text")
+        void number(int number) {}
+
+        @Job
+        void text(String text) {}
+
         @Activity(queue = "partner")
         void call() {}
     }
@@ -53,6 +68,9 @@ class JobDeploymentTest {
                 "1677 Chores.misspelled: names the queue 'mial', which is not configured. Set muster.queue.mial.",
                 "1677 Chores.opaque: ",
                 "1677 Chores.vague: keyWindow: ",
+                "1677 Chores.orphan: its onFailure is 'nobody', but no other job has that name",
+                "1677 Chores.number: its onFailure job 'Chores.text' takes java.lang.String, and would get int",
+                "form a cycle",
                 "1672 Chores.call: names the queue 'partner'")) {
             assertTrue(message.contains(expected), expected + " in " + message);
         }

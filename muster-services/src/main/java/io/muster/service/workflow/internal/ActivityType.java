@@ -167,7 +167,7 @@ public final class ActivityType implements RecordedArguments.Callee {
                 : Waits.min(options.timeout(), Waits.max(total.minus(elapsed), Duration.ofMillis(1)));
     }
 
-    /** Returns the failure of an attempt that has exceeded its timeout. */
+    /** Returns the failure of an attempt that has exceeded its timeout, and whose code has then thrown, if at all. */
     public TimeoutException timedOut(Duration limit, @Nullable Throwable thrown) {
         // A call that the code has made after the interrupt, such as a last notice, must not fail in silence.
         String call = thrown instanceof CallInterruptedException failed
