@@ -79,6 +79,11 @@ final class Executions {
                     : Stored.Told.NONE;
         }
 
+        /** Returns the id of Temporal's first run of this execution, which an old server leaves empty. */
+        String chain() {
+            return response.getWorkflowExecutionInfo().getFirstRunId();
+        }
+
         WorkflowState state() {
             return snapshot.info().state();
         }
@@ -152,7 +157,8 @@ final class Executions {
                 Instant.ofEpochMilli(origin.started() == 0 ? begun : origin.started()),
                 Instant.ofEpochMilli(
                         open ? Math.max(begun, progress.updated()) : Timestamps.toMillis(raw.getCloseTime())));
-        return new Found(raw.getExecution(), origin, new Snapshot(info, now.result(), progress.fault()), response);
+        var snapshot = new Snapshot(info, now.result(), progress.fault(), false, origin.given().first());
+        return new Found(raw.getExecution(), origin, snapshot, response);
     }
 
     private Condition open(DescribeWorkflowExecutionResponse response, Stored.Progress progress) {

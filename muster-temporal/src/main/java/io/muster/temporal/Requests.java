@@ -88,7 +88,7 @@ final class Requests {
                 type.options().version(),
                 Bytes.EMPTY,
                 0,
-                new Stored.Given(Collections.emptySortedMap(), origin.given().context(), 0, "").stored());
+                new Stored.Given(Collections.emptySortedMap(), origin.given().context(), 0, "", null).stored());
         // The name of a workflow has at most 100 characters, so this id is never too long.
         String name = WorkflowIds.name(type.name(), childKey);
         ChildWorkflowOptions options = ChildWorkflowOptions.newBuilder()

@@ -47,7 +47,7 @@ record Starter(Host host, Server server, Executions executions, WorkflowCatalog 
         Stored.Origin origin = origin(
                 type.options().version(),
                 input,
-                new Stored.Given(options.attributes(), launch.context(), deadline, startKey));
+                new Stored.Given(options.attributes(), launch.context(), deadline, startKey, null));
         Stored.Start start = new Stored.Start(
                 origin,
                 input,
@@ -60,7 +60,7 @@ record Starter(Host host, Server server, Executions executions, WorkflowCatalog 
                 catalog.newSecret(host));
         String name = WorkflowIds.name(type.name(), key);
         if (executions.findUnderLongId(name).isEmpty() && create(name, start, options.delay(), false)) {
-            return new WorkflowEngine.Launched(origin.runId(), true);
+            return new WorkflowEngine.Launched(origin.runId(), true, origin.runId());
         }
         Executions.Found existing =
                 executions.find(type.name(), key).orElseThrow(() -> Refusals.conflict(type.name(), key));
@@ -72,7 +72,7 @@ record Starter(Host host, Server server, Executions executions, WorkflowCatalog 
                     || (rule == StartOptions.IfClosed.REPLACE_UNLESS_COMPLETED
                             && existing.state() != WorkflowState.COMPLETED)) {
                 if (create(name, start, options.delay(), true)) {
-                    return new WorkflowEngine.Launched(origin.runId(), true);
+                    return new WorkflowEngine.Launched(origin.runId(), true, origin.runId());
                 }
                 existing = executions.find(type.name(), key).orElseThrow(() -> Refusals.conflict(type.name(), key));
             } else if (signal != null || rule == StartOptions.IfClosed.REFUSE) {
@@ -82,7 +82,7 @@ record Starter(Host host, Server server, Executions executions, WorkflowCatalog 
         if (signal == null && !existing.origin().inputHash().equals(origin.inputHash())) {
             throw Refusals.conflict(type.name(), key);
         }
-        return new WorkflowEngine.Launched(existing.origin().runId(), false);
+        return new WorkflowEngine.Launched(existing.origin().runId(), false, existing.origin().firstRunId());
     }
 
     void restart(Executions.Found closed, int version) {
@@ -94,7 +94,7 @@ record Starter(Host host, Server server, Executions executions, WorkflowCatalog 
         Stored.Given given = closed.origin().given();
         long deadline = given.deadline() > LogClock.timeOfDay(host).toEpochMilli() ? given.deadline() : 0;
         Stored.Origin origin =
-                origin(version, input, new Stored.Given(given.attributes(), given.context(), deadline, ""));
+                origin(version, input, new Stored.Given(given.attributes(), given.context(), deadline, "", closed.origin().firstRunId()));
         if (!create(
                 WorkflowIds.name(info.type(), info.key()),
                 new Stored.Start(origin, input, null, catalog.newSecret(host)),

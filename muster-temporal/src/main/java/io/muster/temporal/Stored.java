@@ -41,6 +41,9 @@ final class Stored {
     /** The level of the secret of a run. It is in the input, because listings show the memo. */
     static final int SECRETS = 3;
 
+    /** The level of the first run of restarted work. */
+    static final int FIRST_RUNS = 4;
+
     private Stored() {}
 
     /** What stays the same during one run. {@code started} is 0 in the first run, whose own start time applies. */
@@ -55,18 +58,23 @@ final class Stored {
             return storedGiven == null ? Given.NONE : storedGiven;
         }
 
+        String firstRunId() {
+            return Objects.requireNonNullElse(given().first(), runId);
+        }
+
         String stepKey(int slot) {
             return runId + (generation == 0 ? "" : "." + generation) + ":" + slot;
         }
     }
 
-    /** What a start has asked for. The deadline is a time in milliseconds, or 0. */
+    /** What a start has asked for. The deadline is a time in milliseconds, or 0. For a restart, {@code first} is the id of the first execution. */
     record Given(
             SortedMap<String, String> attributes,
             SortedMap<String, String> context,
             long deadline,
-            String firstSignalKey) {
-        static final Given NONE = new Given(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, "");
+            String firstSignalKey,
+            @Added(level = FIRST_RUNS) @Nullable String first) {
+        static final Given NONE = new Given(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, "", null);
 
         @Nullable
         Given stored() {

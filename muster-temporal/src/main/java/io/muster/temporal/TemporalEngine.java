@@ -61,7 +61,7 @@ final class TemporalEngine implements WorkflowEngine {
 
     @Override
     public StoredExecution execution(String type, String key) {
-        return new TemporalExecution(host, server, executions, catalog, starter, type, key);
+        return new TemporalExecution(host, server, executions, catalog, starter, type, key, null);
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.muster.temporal;
 import io.grpc.StatusRuntimeException;
 import io.muster.Host;
 import io.muster.IdempotencyConflictException;
+import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
@@ -32,7 +34,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The calls on one execution in Temporal. */
+/** The calls on one execution in Temporal. Unless {@code firstRunId} is null, they are bound to that work. */
 record TemporalExecution(
         Host host,
         Server server,
@@ -40,16 +42,36 @@ record TemporalExecution(
         WorkflowCatalog catalog,
         Starter starter,
         String type,
-        String key)
+        String key,
+        @Nullable String firstRunId)
         implements StoredExecution {
     private static final Duration LONGEST_POLL = Duration.ofSeconds(20);
     private static final Duration BETWEEN_POLLS = Duration.ofMillis(100);
+    private static final int SENDS_MAX = 100;
+
+    @Override
+    public StoredExecution boundTo(@Nullable String first) {
+        return new TemporalExecution(host, server, executions, catalog, starter, type, key, first);
+    }
+
+    @Override
+    public Optional<WorkflowEngine.Snapshot> find() {
+        return own().map(Executions.Found::snapshot);
+    }
+
+    private Optional<Executions.Found> own() {
+        Optional<Executions.Found> found = executions.find(type, key);
+        if (found.isPresent() && !found.get().snapshot().belongsTo(firstRunId)) {
+            throw Refusals.replaced(type, key);
+        }
+        return found;
+    }
 
     @Override
     public Optional<WorkflowEngine.Started> started() {
         return executions.find(type, key).flatMap(found -> executions
                 .firstInput(found)
-                .map(input -> new WorkflowEngine.Started(found.origin().runId(), input)));
+                .map(input -> new WorkflowEngine.Started(found.origin().runId(), found.origin().firstRunId(), input)));
     }
 
     @Override
@@ -90,7 +112,7 @@ record TemporalExecution(
         if (!hash.isEmpty() && hash.equals(found.origin().given().firstSignalKey())) {
             return;
         }
-        if (!found.state().closed() && send(request(found, Stored.SIGNAL).setInput(Stored.payloads(signal)))) {
+        if (send(found, request(Stored.SIGNAL).setInput(Stored.payloads(signal)))) {
             return;
         }
         if (idempotencyKey == null) {
@@ -121,6 +143,7 @@ record TemporalExecution(
         var request = TerminateWorkflowExecutionRequest.newBuilder()
                 .setNamespace(server.namespace())
                 .setWorkflowExecution(Executions.latest(found.run().getWorkflowId()))
+                .setFirstExecutionRunId(chainOf(found))
                 .setReason(reason)
                 .build();
         if (server.write(stub -> stub.terminateWorkflowExecution(request)).isEmpty()) {
@@ -132,7 +155,7 @@ record TemporalExecution(
     public void resume() {
         Executions.Found found = requireOpen();
         if (found.state() == WorkflowState.PARKED) {
-            send(request(found, Stored.RESUME));
+            send(found, request(Stored.RESUME));
         }
     }
 
@@ -209,7 +232,7 @@ record TemporalExecution(
     }
 
     private Executions.Found require() {
-        return executions.find(type, key).orElseThrow(() -> Refusals.unknown(type, key));
+        return own().orElseThrow(() -> Refusals.unknown(type, key));
     }
 
     private Executions.Found requireOpen() {
@@ -241,17 +264,40 @@ record TemporalExecution(
         }
     }
 
-    private SignalWorkflowExecutionRequest.Builder request(Executions.Found found, String signal) {
+    /** Returns what makes Temporal refuse a request once another execution has the key, or the empty string. */
+    private String chainOf(Executions.Found found) {
+        return firstRunId == null ? "" : found.chain();
+    }
+
+    private SignalWorkflowExecutionRequest.Builder request(String signal) {
         return SignalWorkflowExecutionRequest.newBuilder()
                 .setNamespace(server.namespace())
-                .setWorkflowExecution(Executions.latest(found.run().getWorkflowId()))
                 .setRequestId(UUID.randomUUID().toString())
                 .setSignalName(signal);
     }
 
-    private boolean send(SignalWorkflowExecutionRequest.Builder request) {
-        return server.write(stub -> stub.signalWorkflowExecution(request.build()))
-                .isPresent();
+    /**
+     * Sends a signal, and returns false if the execution has closed. A signal cannot name a chain of runs, so a bound
+     * one names a run, and is sent again if that has continued as new.
+     */
+    private boolean send(Executions.Found first, SignalWorkflowExecutionRequest.Builder request) {
+        Executions.Found found = first;
+        for (int i = 0; i < SENDS_MAX; i++) {
+            if (found.state().closed()) {
+                return false;
+            }
+            request.setWorkflowExecution(
+                    firstRunId == null ? Executions.latest(found.run().getWorkflowId()) : found.run());
+            if (server.write(stub -> stub.signalWorkflowExecution(request.build())).isPresent()) {
+                return true;
+            }
+            found = require();
+        }
+        throw new ServiceException(
+                ServiceCodes.TEMPORAL_FAILED,
+                ServiceException.Reason.UNAVAILABLE,
+                "workflow " + type + "/" + key + " has continued as new during each of " + SENDS_MAX
+                        + " attempts to signal it: retry, or get a handle by key");
     }
 
     private void cancel(boolean again) {
@@ -259,10 +305,11 @@ record TemporalExecution(
         var request = RequestCancelWorkflowExecutionRequest.newBuilder()
                 .setNamespace(server.namespace())
                 .setWorkflowExecution(Executions.latest(found.run().getWorkflowId()))
+                .setFirstExecutionRunId(chainOf(found))
                 .setRequestId(UUID.randomUUID().toString())
                 .build();
         boolean accepted = (again && found.snapshot().info().cancelRequested())
-                ? send(request(found, Stored.CANCEL))
+                ? send(found, request(Stored.CANCEL))
                 : server.write(stub -> stub.requestCancelWorkflowExecution(request))
                         .isPresent();
         if (!accepted) {

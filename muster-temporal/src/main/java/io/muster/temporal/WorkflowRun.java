@@ -160,7 +160,8 @@ final class WorkflowRun implements DynamicWorkflow {
                                 given.attributes(),
                                 given.context(),
                                 late ? 0 : given.deadline(),
-                                given.firstSignalKey())
+                                given.firstSignalKey(),
+                                given.first())
                         .stored());
         Stored.Told told = steps.told();
         byte[] start = Stored.encode(mailbox.passOn(

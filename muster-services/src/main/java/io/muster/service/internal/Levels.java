@@ -86,6 +86,9 @@ public final class Levels {
     /** Shards: a job that the failure of another enqueues. */
     public static final int FAILURE_JOBS = 9;
 
+    /** Shards: the first run of an execution's work, by which a handle tells it from an unrelated start. */
+    public static final int FIRST_RUNS = 9;
+
     /** The floor of the shards, of the topics, and of the locks and schedules. */
     public static final int FLOOR = 8;
 

@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An execution with its result type.
  *
+ * <p>A handle from a start or an enqueue follows that work through retries, {@code continueAsNew}, restarts,
+ * rescheduling and merged refreshes. Once an unrelated start has the key, its methods throw {@link
+ * io.muster.ServiceException} with {@code NOT_FOUND}. A handle that was obtained by key reaches whatever has the key.
+ *
  * @param <O> the result type
  */
 public interface WorkflowHandle<O extends @Nullable Object> extends WorkflowExecution {

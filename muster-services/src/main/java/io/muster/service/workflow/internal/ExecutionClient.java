@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.CallInterruptedException;
 import io.muster.Host;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.AppliedCallException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
@@ -22,6 +23,7 @@ import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -49,7 +51,17 @@ class ExecutionClient implements WorkflowExecution {
     }
 
     private StoredExecution stored() {
-        return engine().execution(type, key);
+        return in(engine());
+    }
+
+    final StoredExecution in(WorkflowEngine target) {
+        return target.execution(type, key).boundTo(firstRunId());
+    }
+
+    /** Returns the id of the work that this handle follows, or null if it follows its key. */
+    @Nullable
+    String firstRunId() {
+        return null;
     }
 
     @Override
@@ -64,11 +76,18 @@ class ExecutionClient implements WorkflowExecution {
 
     @Override
     public Optional<WorkflowInfo> find() {
-        return snapshot().map(WorkflowEngine.Snapshot::info);
+        try {
+            return snapshot().map(WorkflowEngine.Snapshot::info);
+        } catch (ServiceException e) {
+            if (e.code().equals(ServiceCodes.NO_SUCH_EXECUTION)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     final Optional<WorkflowEngine.Snapshot> snapshot() {
-        Optional<WorkflowEngine.Snapshot> found = engine().find(type, key);
+        Optional<WorkflowEngine.Snapshot> found = firstRunId() == null ? engine().find(type, key) : stored().find();
         if (found.isPresent() && !found.get().info().state().closed()) {
             catalog.contexts().gate().onPoll(type, key);
         }
@@ -77,7 +96,7 @@ class ExecutionClient implements WorkflowExecution {
 
     @Override
     public WorkflowInfo describe() {
-        return find().orElseThrow(() -> Refusals.unknown(type, key));
+        return snapshot().orElseThrow(() -> Refusals.unknown(type, key)).info();
     }
 
     @Override
@@ -89,7 +108,7 @@ class ExecutionClient implements WorkflowExecution {
     public WorkflowInfo await(Duration limit) throws InterruptedException {
         WorkflowEngine target = engine();
         return startWait()
-                .run(limit, left -> target.execution(type, key).await(left), StartWait::notYet)
+                .run(limit, left -> in(target).await(left), StartWait::notYet)
                 .info();
     }
 
@@ -126,7 +145,7 @@ class ExecutionClient implements WorkflowExecution {
     private StoredExecution arrived(boolean evenIfOpen) {
         WorkflowEngine target = engine();
         awaitArrival(evenIfOpen);
-        return target.execution(type, key);
+        return in(target);
     }
 
     /** Returns whether a start call has returned this handle, so that the execution is known to have started. */
@@ -179,7 +198,7 @@ class ExecutionClient implements WorkflowExecution {
         Optional<WorkflowEngine.Answer> found = startWait()
                 .run(
                         limit,
-                        left -> Optional.ofNullable(target.execution(type, key)
+                        left -> Optional.ofNullable(in(target)
                                 .request(new WorkflowEngine.Message(name, encoded, id), left)),
                         TimeoutException::new);
         WorkflowEngine.Answer answer =
@@ -214,7 +233,7 @@ class ExecutionClient implements WorkflowExecution {
             WorkflowEngine.Published found = startWait()
                     .run(
                             Waits.left(host, deadline),
-                            left -> target.execution(type, key).published(name, seen, left),
+                            left -> in(target).published(name, seen, left),
                             StartWait::notYet);
             known = found.value();
             Optional<T> value = Optional.ofNullable(known)
@@ -349,6 +368,16 @@ class ExecutionClient implements WorkflowExecution {
         }
 
         @Override
+        @Nullable
+        String firstRunId() {
+            return launched == null ? null : launched.firstRunId();
+        }
+
+        WorkflowEngine.Snapshot awaitCreated(Duration limit) throws InterruptedException {
+            return engine().awaitCreated(type(), key(), Objects.requireNonNull(launched), limit);
+        }
+
+        @Override
         boolean started() {
             return launched != null;
         }
@@ -369,7 +398,7 @@ class ExecutionClient implements WorkflowExecution {
             WorkflowEngine target = engine();
             return joined(
                     startWait()
-                            .run(limit, left -> target.execution(type(), key()).await(left), TimeoutException::new),
+                            .run(limit, left -> in(target).await(left), TimeoutException::new),
                     limit);
         }
 

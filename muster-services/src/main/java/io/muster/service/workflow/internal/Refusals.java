@@ -23,6 +23,15 @@ public final class Refusals {
                         + ": it was never started, or its retention has ended, or a full shard has evicted it");
     }
 
+    /** Returns the exception for the handle of a start whose key an unrelated start has taken. */
+    public static ServiceException replaced(String type, String key) {
+        return new ServiceException(
+                ServiceCodes.NO_SUCH_EXECUTION,
+                ServiceException.Reason.NOT_FOUND,
+                "the run of workflow " + type + "/" + key + " that this handle belongs to is gone, and a later start"
+                        + " has its key. Give each start its own key, or get a handle by key to reach the later one");
+    }
+
     /** Returns the exception for an execution of which only the key is kept. */
     public static ServiceException evicted(WorkflowInfo info) {
         return new ServiceException(

@@ -150,7 +150,7 @@ public final class Starts {
                 .filter(first -> type.sameInput(first.input(), input))
                 .map(first -> type.job() && launch.options().ifClosed() == StartOptions.IfClosed.REPLACE
                         ? refresh(type, key, first.input(), launch)
-                        : new WorkflowEngine.Launched(first.runId(), false));
+                        : new WorkflowEngine.Launched(first.runId(), false, first.firstRunId()));
     }
 
     /** Repeats a refused enqueue with the bytes that the open job has, because a run must still follow it. */

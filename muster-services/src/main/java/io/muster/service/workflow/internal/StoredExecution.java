@@ -16,6 +16,15 @@ import org.jspecify.annotations.Nullable;
  * exceptions of {@link Refusals}. Implementations are thread-safe.
  */
 public interface StoredExecution {
+    /**
+     * Returns the calls on the work that began with a run id. They throw {@link Refusals#replaced} if an unrelated
+     * start has taken the key. For null, they reach whatever has the key.
+     */
+    StoredExecution boundTo(@Nullable String firstRunId);
+
+    /** Returns the execution, or empty if there is none. The read is linearizable. */
+    Optional<WorkflowEngine.Snapshot> find();
+
     /** Returns how the execution was started, or empty if the engine no longer has its input. */
     Optional<WorkflowEngine.Started> started();
 

@@ -134,7 +134,7 @@ public final class WorkflowClient implements Workflows {
     }
 
     private <O extends @Nullable Object> WorkflowHandle<O> handleOf(WorkflowType type, RequestedStart requested) {
-        var launched = new WorkflowEngine.Launched(requested.runId().toString(), false);
+        var launched = new WorkflowEngine.Launched(requested.runId().toString(), false, null);
         return new Handle<>(this, type, requested.key(), launched);
     }
 
@@ -148,7 +148,7 @@ public final class WorkflowClient implements Workflows {
             return run.join(limit);
         }
         try {
-            return run.joined(Blocking.during(() -> engine().awaitCreated(run.type(), key, run.runId(), limit)), limit);
+            return run.joined(Blocking.during(() -> run.awaitCreated(limit)), limit);
         } catch (MusterException e) {
             if (e.outcome() != Outcome.DEFINITE) {
                 throw e;

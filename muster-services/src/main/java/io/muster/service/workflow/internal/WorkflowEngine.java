@@ -35,6 +35,7 @@ public interface WorkflowEngine {
      * @param result its encoded result, if it has completed
      * @param fault the exception that has failed it, or null
      * @param evicted whether only its key, its id and its state are kept
+     * @param first the id of the first execution of the work that it continues, or null if it is the first
      */
     record Snapshot(
             WorkflowInfo info,
@@ -43,10 +44,16 @@ public interface WorkflowEngine {
             @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
             Fault fault,
 
-            @Added(level = Levels.EVICTION) boolean evicted) {
-        /** Creates the snapshot of an execution that is kept. */
-        public Snapshot(WorkflowInfo info, Bytes result, @Nullable Fault fault) {
-            this(info, result, fault, false);
+            @Added(level = Levels.EVICTION) boolean evicted,
+            @Added(level = Levels.FIRST_RUNS) @Nullable String first) {
+        /** Returns whether this execution does the work that began with an id. Any execution matches null. */
+        public boolean belongsTo(@Nullable String firstRunId) {
+            return firstRunId == null || firstRunId.equals(firstRunId());
+        }
+
+        /** Returns the id that all executions of this work share. */
+        public String firstRunId() {
+            return first == null ? info.runId() : first;
         }
     }
 
@@ -54,9 +61,10 @@ public interface WorkflowEngine {
      * How an execution was started.
      *
      * @param runId its id
+     * @param firstRunId as in {@link Launched}
      * @param input its first input
      */
-    record Started(String runId, Bytes input) {}
+    record Started(String runId, @Nullable String firstRunId, Bytes input) {}
 
     /**
      * What a start asks for besides its input.
@@ -95,8 +103,9 @@ public interface WorkflowEngine {
      *
      * @param runId the id of the execution
      * @param created whether this call has created it
+     * @param firstRunId the {@link Snapshot#firstRunId} of the execution; null if the engine cannot tell it
      */
-    record Launched(String runId, boolean created) {}
+    record Launched(String runId, boolean created, @Nullable String firstRunId) {}
 
     /**
      * The answer to a request.
@@ -155,8 +164,8 @@ public interface WorkflowEngine {
     StoredExecution execution(String type, String key);
 
     /** Like {@link StoredExecution#await}, for an execution that the current application call has just created. */
-    default Snapshot awaitCreated(String type, String key, String runId, Duration limit) throws InterruptedException {
-        return execution(type, key).await(limit);
+    default Snapshot awaitCreated(String type, String key, Launched run, Duration limit) throws InterruptedException {
+        return execution(type, key).boundTo(run.firstRunId()).await(limit);
     }
 
     /** Returns a page of executions. */

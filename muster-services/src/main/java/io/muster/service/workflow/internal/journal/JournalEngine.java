@@ -131,8 +131,13 @@ public final class JournalEngine implements WorkflowEngine {
     }
 
     JournalReply call(RunKey key, ShardId shard, JournalCommand command, WriteOptions options) {
-        JournalReply reply = client.call(shard, command, options);
+        return checked(key, command, client.call(shard, command, options));
+    }
+
+    /** Returns the reply to a command, or throws its refusal. */
+    JournalReply checked(RunKey key, JournalCommand command, JournalReply reply) {
         return switch (reply.status()) {
+            case REPLACED -> throw Refusals.replaced(key.type(), key.key());
             case OK, FULL -> reply;
             case UNKNOWN -> throw missing(key);
             case CLOSED -> throw Refusals.closed(key.type(), key.key());
@@ -218,15 +223,15 @@ public final class JournalEngine implements WorkflowEngine {
 
     /** The caller has just created the run, so even a wait on a lagging replica gives a linearizable answer. */
     @Override
-    public Snapshot awaitCreated(String type, String name, String runId, Duration limit) throws InterruptedException {
+    public Snapshot awaitCreated(String type, String name, Launched run, Duration limit) throws InterruptedException {
         RunKey key = new RunKey(type, name);
         Host host = client.node().host();
         long deadline = Waits.deadline(host, limit);
         Optional<Snapshot> closed = client.await(shard(key), JournalQueries.CLOSED, key, Waits.min(limit, Driver.IDLE));
-        if (closed.isPresent() && closed.get().info().runId().equals(runId)) {
+        if (closed.isPresent() && closed.get().info().runId().equals(run.runId())) {
             return closed.get();
         }
-        return execution(type, name).await(Waits.left(host, deadline));
+        return execution(type, name).boundTo(run.firstRunId()).await(Waits.left(host, deadline));
     }
 
     @Override

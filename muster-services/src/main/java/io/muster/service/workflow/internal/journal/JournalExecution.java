@@ -6,6 +6,7 @@ import io.muster.Host;
 import io.muster.WriteOptions;
 import io.muster.config.CountLimits.Limit;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.stalls.OverloadWait;
@@ -24,6 +25,7 @@ import io.muster.service.workflow.internal.ValueText;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
 import io.muster.service.workflow.internal.journal.state.Attachments;
+import io.muster.service.workflow.internal.journal.state.BoundRun;
 import io.muster.service.workflow.internal.journal.state.JournalCommand;
 import io.muster.service.workflow.internal.journal.state.JournalQueries;
 import io.muster.service.workflow.internal.journal.state.JournalReply;
@@ -41,14 +43,60 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The calls on one execution of the built-in engine. They read and write the shard of its key. */
-record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCommand, JournalReply> client, RunKey key)
+/**
+ * The calls on one execution of the built-in engine. They read and write the shard of its key.
+ *
+ * @param firstRunId the work that the calls are bound to, or null
+ */
+record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCommand, JournalReply> client, RunKey key, @Nullable String firstRunId)
         implements StoredExecution {
     private static final Limit SIGNALS = new Limit(
             "unread signals of an execution", JournalTables.SIGNALS_MAX, false, "receive them, or send fewer");
 
     /** A waiting caller notices within this time that its execution is gone. */
     private static final Duration RECHECK = Duration.ofSeconds(30);
+
+    JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCommand, JournalReply> client, RunKey key) {
+        this(engine, client, key, null);
+    }
+
+    @Override
+    public StoredExecution boundTo(@Nullable String first) {
+        return new JournalExecution(engine, client, key, first);
+    }
+
+    @Override
+    public Optional<WorkflowEngine.Snapshot> find() {
+        Optional<WorkflowEngine.Snapshot> found = engine.find(key.type(), key.key());
+        if (found.isEmpty() || found.get().belongsTo(firstRunId)) {
+            return found;
+        }
+        // The shard keeps the outcome of a job until the one that has replaced it ends.
+        var any = new JournalQueries.OutcomeOf(key, 0);
+        return Optional.of(Optional.ofNullable(client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.OUTCOME, any))
+                .filter(replaced -> replaced.belongsTo(firstRunId))
+                .orElseThrow(() -> Refusals.replaced(key.type(), key.key())));
+    }
+
+    /** Throws if an unrelated start has the key. Work never gets its key back, so this covers all earlier reads. */
+    private void requireOwnKey() {
+        if (firstRunId != null
+                && engine.find(key.type(), key.key())
+                        .filter(found -> !found.belongsTo(firstRunId))
+                        .isPresent()) {
+            throw Refusals.replaced(key.type(), key.key());
+        }
+    }
+
+    /** Writes a command, with the key of the request if the caller has claimed one. */
+    private void call(JournalCommand command) {
+        var unused = call(command, client.options().withIdempotencyKey(RequestKey.next()));
+    }
+
+    private JournalReply call(JournalCommand command, WriteOptions options) {
+        CallContexts.Values context = firstRunId == null ? null : new BoundRun(key, firstRunId).context();
+        return engine.checked(key, command, client.call(shard(), command, context, options));
+    }
 
     private ShardId shard() {
         return engine.shard(key);
@@ -60,14 +108,14 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
                 .map(JournalTables.Copy::execution)
                 .flatMap(run -> Optional.ofNullable(run.startedWith())
                         .map(input ->
-                                new WorkflowEngine.Started(run.origin().runId().toString(), input)));
+                                new WorkflowEngine.Started(run.origin().runId().toString(), run.origin().firstRunId().toString(), input)));
     }
 
     @Override
     public Optional<WorkflowEngine.Launched> launchedUnder(@Nullable String idempotencyKey) {
         return client.stored(shard(), idempotencyKey)
                 .filter(reply -> reply.status() == JournalReply.Status.OK)
-                .map(reply -> new WorkflowEngine.Launched(String.valueOf(reply.runId()), reply.created()));
+                .map(JournalReply::launched);
     }
 
     @Override
@@ -81,8 +129,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         long deadline = Waits.deadline(host, limit);
         Long serial = null;
         while (true) {
-            WorkflowEngine.Snapshot found =
-                    engine.find(key.type(), key.key()).orElseThrow(() -> Refusals.unknown(key.type(), key.key()));
+            WorkflowEngine.Snapshot found = find().orElseThrow(() -> Refusals.unknown(key.type(), key.key()));
             Duration left = Waits.left(host, deadline);
             if (found.info().state().closed() || !left.isPositive()) {
                 return found;
@@ -90,12 +137,16 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             if (serial == null && key.type().startsWith(WorkflowType.JOB_PREFIX)) {
                 // Chooses the run once, so that later refreshes do not prolong the wait.
                 serial = client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.AWAITED, key);
+                if (firstRunId != null) {
+                    // That serial may be of an unrelated start.
+                    continue;
+                }
             }
             Duration wait = Waits.min(left, RECHECK);
             Optional<WorkflowEngine.Snapshot> closed = serial == null
                     ? client.await(shard(), JournalQueries.CLOSED, key, wait)
                     : client.await(shard(), JournalQueries.OUTCOME, new JournalQueries.OutcomeOf(key, serial), wait);
-            if (closed.isPresent()) {
+            if (closed.isPresent() && closed.get().belongsTo(firstRunId)) {
                 return closed.get();
             }
         }
@@ -103,10 +154,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
 
     @Override
     public List<HistoryEntry> history() {
-        JournalQueries.History history = client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.HISTORY, key);
-        if (history == null) {
-            throw engine.missing(key);
-        }
+        JournalQueries.History history = require(JournalQueries.HISTORY, key);
         if (history.entries().isEmpty() && require(JournalQueries.COPY, key).lacksSteps()) {
             throw Refusals.historyEvicted(key.type(), key.key());
         }
@@ -134,7 +182,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
                 String run = RequestKey.isOpen() ? anyRun() : room.runId().toString();
                 options = options.withIdempotencyKey(signalKey(run, round, idempotencyKey));
             }
-            JournalReply reply = engine.call(key, shard, new JournalCommand.Signal(key, signal, value), options);
+            JournalReply reply = call(new JournalCommand.Signal(key, signal, value), options);
             if (reply.status() == JournalReply.Status.OK) {
                 return;
             }
@@ -170,17 +218,17 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
 
     @Override
     public void cancel() {
-        engine.call(key, new JournalCommand.Cancel(key));
+        call(new JournalCommand.Cancel(key));
     }
 
     @Override
     public void terminate(String reason) {
-        engine.call(key, new JournalCommand.Terminate(key, reason));
+        call(new JournalCommand.Terminate(key, reason));
     }
 
     @Override
     public void resume() {
-        engine.call(key, new JournalCommand.Resume(key));
+        call(new JournalCommand.Resume(key));
     }
 
     @Override
@@ -196,15 +244,20 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
 
     @Override
     public void retry(int slot, boolean anew) {
+        requireOwnKey();
         RetryInspection inspection = new RetryInspection(engine, client, key, slot, anew).inspect();
         engine.room().forReopening(shard(), key);
         inspection.explanations().forEach(explain -> engine.call(explain.key(), explain));
-        engine.call(key, anew ? new JournalCommand.RetryAnew(key, slot) : new JournalCommand.Retry(key, slot));
+        call(anew ? new JournalCommand.RetryAnew(key, slot) : new JournalCommand.Retry(key, slot));
     }
 
     @Override
     public List<RetryStep> previewRetry(int slot, boolean anew) {
-        return new RetryInspection(engine, client, key, slot, anew).inspect().steps();
+        try {
+            return new RetryInspection(engine, client, key, slot, anew).inspect().steps();
+        } finally {
+            requireOwnKey();
+        }
     }
 
     /** First cancels the ancestors that the search also selects, as cancelling their child would make them fail. */
@@ -241,16 +294,15 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     public void restart() {
         WorkflowType code = engine.catalog().workflow(key.type());
         engine.room().forReopening(shard(), key);
-        engine.call(
-                key,
-                new JournalCommand.Restart(
+        call(new JournalCommand.Restart(
                         key, code == null ? 0 : code.options().version()));
     }
 
     @Override
     public void delete() {
+        requireOwnKey();
         client.deletions().mark(shard(), key.type(), key.key());
-        engine.call(key, new JournalCommand.Delete(key));
+        call(new JournalCommand.Delete(key));
     }
 
     @Override
@@ -261,9 +313,10 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         if (first.closed() || !Objects.equals(first.value(), known) || !limit.isPositive()) {
             return first;
         }
-        return client.await(
-                        shard(), JournalQueries.PUBLISHED, new JournalQueries.ValueOf(key, value, known, true), limit)
-                .orElseGet(() -> require(JournalQueries.PUBLISHED, current));
+        Optional<WorkflowEngine.Published> changed =
+                client.await(shard(), JournalQueries.PUBLISHED, new JournalQueries.ValueOf(key, value, known, true), limit);
+        requireOwnKey();
+        return changed.orElseGet(() -> require(JournalQueries.PUBLISHED, current));
     }
 
     @Override
@@ -287,7 +340,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             admit(shard, request.name(), request.value(), null);
             JournalCommand command = new JournalCommand.Request(key, id, request.name(), request.value());
             WriteOptions options = client.options().withIdempotencyKey(once);
-            if (engine.call(key, shard, command, options).status() == JournalReply.Status.FULL) {
+            if (call(command, options).status() == JournalReply.Status.FULL) {
                 throw Refusals.tooManySignals(key.type(), key.key());
             }
         }
@@ -327,6 +380,10 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         if (room == null) {
             throw Refusals.unknown(key.type(), key.key());
         }
+        if (idempotencyKey != null && !RequestKey.isOpen()) {
+            // The shard would store the refusal under a key that derives from the id of the unrelated run.
+            requireOwnKey();
+        }
         // A signal that is awaited lets accepted work finish, so no bound applies to it.
         if (room.bounded()) {
             if (SIGNALS.isNear(room.unread())) {
@@ -347,6 +404,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     /** Runs a linearizable query whose result is null if the execution does not exist. */
     private <A, T> T require(ShardQuery<A, T> query, A argument) {
         T found = client.read(shard(), Consistency.LINEARIZABLE, query, argument);
+        requireOwnKey();
         if (found == null) {
             throw engine.missing(key);
         }

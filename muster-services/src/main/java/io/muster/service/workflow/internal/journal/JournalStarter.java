@@ -145,7 +145,7 @@ final class JournalStarter {
         }
         try {
             new JournalExecution(engine, client, key).signal(signal.name(), signal.value(), signal.idempotencyKey());
-            return new WorkflowEngine.Launched(present.get().info().runId(), false);
+            return new WorkflowEngine.Launched(present.get().info().runId(), false, present.get().firstRunId());
         } catch (ServiceException e) {
             if (isGone(e)) {
                 return null;
@@ -198,7 +198,7 @@ final class JournalStarter {
                 once == null ? client.options() : client.options().withIdempotencyKey(once));
         UUID runId = Objects.requireNonNull(reply.runId());
         engine.telemetry().linkStart(key, runId, launch.context());
-        return new WorkflowEngine.Launched(runId.toString(), reply.created());
+        return reply.launched();
     }
 
     WorkflowEngine.Launched reschedule(RunKey key, StoredStart start, @Nullable String once) {
@@ -208,7 +208,7 @@ final class JournalStarter {
                 key, shard, command(key, start, true), client.options().withIdempotencyKey(once));
         UUID runId = Objects.requireNonNull(reply.runId());
         engine.telemetry().linkStart(key, runId, start.context());
-        return new WorkflowEngine.Launched(runId.toString(), reply.created());
+        return reply.launched();
     }
 
     JournalCommand.FailureJob failureJob(WorkflowType job) {

@@ -23,13 +23,15 @@ final class FollowUps {
 
     /** The first such start for a key, with its log time. Later ones merge with it, unless they are moves. */
     record Row(JournalCommand.Start start, long time) {
-        /** Returns the start with the rest of its delay at a log time. */
-        JournalCommand.Start startAt(long now) {
+        /** Returns the start that follows a run, with the rest of its delay. */
+        JournalCommand.Start startAfter(RunEdit run) {
+            long now = run.logTime();
             JournalCommand.Launch asked = Objects.requireNonNull(start.launch());
             long delay = Math.max(0, time + asked.delay() - now);
             var launch = new JournalCommand.Launch(
                     asked.given(), delay, asked.timeLimit(), asked.ifClosed(), null, asked.notBefore(), asked.moves());
-            return new JournalCommand.Start(start.key(), start.spec(), start.inputHash(), null, launch);
+            return new JournalCommand.Start(start.key(), start.spec(), start.inputHash(), null, launch)
+                    .continuing(run.origin, run.context.level());
         }
     }
 
@@ -73,9 +75,7 @@ final class FollowUps {
             return tables.snapshot(key);
         }
         Execution run = replaced.find(key);
-        return run == null || run.serial() < serial
-                ? null
-                : new WorkflowEngine.Snapshot(tables.info(key, run), run.result(), run.fault());
+        return run == null || run.serial() < serial ? null : tables.snapshot(key, run);
     }
 
     /** Stores a start whose key is taken, if it asks for a run that the existing job cannot give. */
@@ -134,7 +134,7 @@ final class FollowUps {
                 // This entry starts it after the close. A later move could overtake a message.
                 rows.put(run.key, row);
             } else {
-                run.context.send(run.context.shard(), row.startAt(run.logTime()));
+                run.context.send(run.context.shard(), row.startAfter(run));
             }
         }
     }

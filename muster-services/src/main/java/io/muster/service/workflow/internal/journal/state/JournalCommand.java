@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands of the workflow part of a shard. Times are in milliseconds. */
 public sealed interface JournalCommand {
-    /** Starts an execution, unless its key is taken. */
+    /** Starts an execution, unless its key is taken. Only apply sets {@code first}, which is that of {@link Origin}. */
     record Start(
             RunKey key,
             Origin.Spec spec,
@@ -31,8 +31,21 @@ public sealed interface JournalCommand {
             Origin.@Nullable Parent parent,
 
             @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
-            Launch launch)
+            Launch launch,
+
+            @Added(level = Levels.FIRST_RUNS) @Nullable UUID first)
             implements JournalCommand {
+        /** Creates the start of new work. */
+        public Start(
+                RunKey key, Origin.Spec spec, long inputHash, Origin.@Nullable Parent parent, @Nullable Launch launch) {
+            this(key, spec, inputHash, parent, launch, null);
+        }
+
+        /** Returns this start as the continuation of an execution's work. */
+        Start continuing(Origin earlier, int level) {
+            return new Start(key, spec, inputHash, parent, launch, earlier.firstOfNext(level));
+        }
+
         /** Creates a start without options. */
         public Start(RunKey key, Origin.Spec spec, long inputHash, Origin.@Nullable Parent parent) {
             this(key, spec, inputHash, parent, null);

@@ -118,11 +118,15 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
 
     @Override
     public JournalReply apply(JournalCommand command, PartContext<JournalCommand> context) {
+        return BoundRun.isReplaced(tables, context) ? JournalReply.REPLACED : execute(command, context);
+    }
+
+    private JournalReply execute(JournalCommand command, PartContext<JournalCommand> context) {
         JournalReply reply =
                 switch (command) {
                     case JournalCommand.Advance advance ->
                         change(tables.keyOf(advance.serial()), context, run -> run.advance(advance));
-                    case JournalCommand.Start start -> start(start, null, context);
+                    case JournalCommand.Start start -> startForCaller(start, context);
                     case JournalCommand.StartOnce once -> startOnce(once, context);
                     case JournalCommand.StartAll all -> startAll(all, context);
                     case JournalCommand.Granted granted -> granted(granted, context);
@@ -196,7 +200,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         edit.save();
         FollowUps.Row move = tables.followUps.takeMove(edit);
         if (move != null) {
-            var unused = start(move.startAt(edit.logTime()), null, context);
+            var unused = start(move.startAfter(edit), null, context);
         }
         return edit.droppedResult ? JournalReply.FULL : JournalReply.OK;
     }
@@ -219,7 +223,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         for (int i = 0; i < outcomes.length; i++) {
             outcomes[i] = start(all.starts().get(i), null, context).outcomeOfStart();
         }
-        return new JournalReply(JournalReply.Status.OK, null, false, null, Bytes.of(outcomes));
+        return new JournalReply(JournalReply.Status.OK, null, false, null, Bytes.of(outcomes), null);
     }
 
     private JournalReply startOnce(JournalCommand.StartOnce once, PartContext<JournalCommand> context) {
@@ -387,6 +391,13 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         return JournalReply.OK;
     }
 
+    private JournalReply startForCaller(JournalCommand.Start start, PartContext<JournalCommand> context) {
+        JournalReply reply = start(start, null, context);
+        return reply.status() == JournalReply.Status.OK && context.level() >= Levels.FIRST_RUNS
+                ? reply.withFirstRunId(tables.firstRunId(start.key()))
+                : reply;
+    }
+
     private JournalReply start(
             JournalCommand.Start start, @Nullable UUID chosenId, PartContext<JournalCommand> context) {
         if (context.level() >= Levels.KEPT_FAILURES) {
@@ -437,7 +448,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         // The cancelled job is not kept as replaced, so that its callers wait for the new one.
         edit(start.key(), context, run -> new RunCancellation(run).cancel());
         delete(start.key());
-        return create(start, chosenId, context);
+        return create(start.continuing(open.origin(), context.level()), chosenId, context);
     }
 
     private JournalReply create(
@@ -475,7 +486,8 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                 begun,
                 context.token(),
                 start.parent(),
-                Origin.secretOf(runId, launch == null ? Extras.Given.NONE : launch.given(), context));
+                Origin.secretOf(runId, launch == null ? Extras.Given.NONE : launch.given(), context),
+                start.first());
         Extras.Given given = launch == null
                 ? Extras.Given.NONE
                 : launch.timeLimit() == 0 ? launch.given() : launch.given().withDeadline(begun + launch.timeLimit());

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -402,10 +403,26 @@ public final class JournalTables {
     WorkflowEngine.@Nullable Snapshot snapshot(RunKey key) {
         Execution run = find(key);
         if (run != null) {
-            return new WorkflowEngine.Snapshot(info(key, run), run.result(), run.fault());
+            return snapshot(key, run);
         }
         Receipt receipt = receipts.find(key);
-        return receipt == null ? null : new WorkflowEngine.Snapshot(receipt.info(key), Bytes.EMPTY, null, true);
+        return receipt == null ? null : new WorkflowEngine.Snapshot(receipt.info(key), Bytes.EMPTY, null, true, null);
+    }
+
+    WorkflowEngine.Snapshot snapshot(RunKey key, Execution run) {
+        return new WorkflowEngine.Snapshot(
+                info(key, run), run.result(), run.fault(), false, Objects.toString(run.origin().first(), null));
+    }
+
+    /** Returns the {@link Origin#firstRunId} of the execution with a key, or null. A receipt has only its own id. */
+    @Nullable
+    UUID firstRunId(RunKey key) {
+        Execution run = find(key);
+        if (run != null) {
+            return run.origin().firstRunId();
+        }
+        Receipt receipt = receipts.find(key);
+        return receipt == null ? null : receipt.runId();
     }
 
     WorkflowInfo info(RunKey key, Execution run) {

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param token the shard's token at that time
  * @param parent the step that awaits this execution, or null
  * @param secret the key of its random values; null for a job, and for a run that began below command level 7
+ * @param first the id of the first execution of the work that this one continues after a restart, a move or a merged
+ *     refresh; null if it is the first
  */
 public record Origin(
         long serial,
@@ -37,7 +39,8 @@ public record Origin(
         long begun,
         long token,
         @Nullable Parent parent,
-        @Added(level = Levels.RUN_SECRETS) @Nullable Bytes secret) {
+        @Added(level = Levels.RUN_SECRETS) @Nullable Bytes secret,
+        @Added(level = Levels.FIRST_RUNS) @Nullable UUID first) {
     /** What the caller of a start specifies. The times are in milliseconds, as in {@link StoredStart}. */
     public record Spec(
             int version,
@@ -75,6 +78,17 @@ public record Origin(
         return given.isJob() ? null : RunRandom.secret(context.secret(), runId.toString());
     }
 
+    /** Returns the id that all executions of this work share. */
+    public UUID firstRunId() {
+        return first == null ? runId : first;
+    }
+
+    /** Returns the {@code first} of an execution that continues this one, at a command level. */
+    @Nullable
+    UUID firstOfNext(int level) {
+        return level >= Levels.FIRST_RUNS ? firstRunId() : null;
+    }
+
     /** Returns the text that the keys of all steps of this run begin with. */
     String runName() {
         return generation == 0 ? runId.toString() : runId + "." + generation;
@@ -86,17 +100,17 @@ public record Origin(
     }
 
     Origin withBegun(long time) {
-        return new Origin(serial, runId, generation, spec, inputHash, started, time, token, parent, secret);
+        return new Origin(serial, runId, generation, spec, inputHash, started, time, token, parent, secret, first);
     }
 
     Origin withParent(Parent next) {
-        return new Origin(serial, runId, generation, spec, inputHash, started, begun, token, next, secret);
+        return new Origin(serial, runId, generation, spec, inputHash, started, begun, token, next, secret, first);
     }
 
     /** Returns this run with the input that its parent passes now. */
     Origin withOtherInput(Bytes input, long hash) {
         Spec next = new Spec(spec.version(), spec.retention(), input, spec.keyWindow());
-        return new Origin(serial, runId, generation, next, hash, started, begun, token, parent, secret);
+        return new Origin(serial, runId, generation, next, hash, started, begun, token, parent, secret, first);
     }
 
     Origin withInput(Bytes input, @Nullable Parent next) {
@@ -104,7 +118,7 @@ public record Origin(
             return this;
         }
         Spec kept = new Spec(spec.version(), spec.retention(), input, spec.keyWindow());
-        return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, next, secret);
+        return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, next, secret, first);
     }
 
     /** Returns the run as its code sees it. */

@@ -197,7 +197,8 @@ record RunEnding(RunEdit run) {
                 run.now,
                 run.context.token(),
                 run.origin.parent(),
-                Origin.secretOf(run.origin.runId(), run.extras.given(), run.context));
+                Origin.secretOf(run.origin.runId(), run.extras.given(), run.context),
+                run.origin.first());
         run.scheduleDeadline(fixed);
         run.extras = run.extras.with(null, null);
         run.lastWait = 0;

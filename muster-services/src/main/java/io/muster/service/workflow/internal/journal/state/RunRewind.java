@@ -128,7 +128,8 @@ record RunRewind(RunEdit run) {
                 run.now,
                 run.context.token(),
                 run.origin.parent(),
-                Origin.secretOf(runId, run.extras.given(), run.context));
+                Origin.secretOf(runId, run.extras.given(), run.context),
+                run.origin.firstOfNext(run.context.level()));
         run.firstInput = null;
         Extras.Given given = run.extras.given();
         // Clears the first signal's idempotency key, which belongs to the run that received that signal.
