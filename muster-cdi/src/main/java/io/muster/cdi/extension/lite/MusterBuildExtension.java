@@ -11,6 +11,7 @@ import io.muster.cdi.health.GroupChecks;
 import jakarta.decorator.Decorator;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Initialized;
+import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Vetoed;
 import jakarta.enterprise.inject.build.compatible.spi.BeanInfo;
@@ -32,10 +33,12 @@ import jakarta.enterprise.lang.model.declarations.ClassInfo;
 import jakarta.enterprise.lang.model.types.Type;
 import jakarta.inject.Named;
 import jakarta.interceptor.Interceptor;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 
 /** Prepares an application at build time. It is skipped wherever the portable extension can run. */
 @SkipIfPortableExtensionPresent(MusterExtension.class)
@@ -155,9 +158,14 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
     /** Passes the recorded classes on to run time, and adds the beans that depend on them. */
     @Synthesis
     public void synthesize(SyntheticComponents components) {
+        // Quarkus names the class of a synthetic bean after its types and qualifiers, and keeps a loaded one across
+        // live reloads. Only another name makes it use the new parameter.
+        UUID edition = UUID.nameUUIDFromBytes(beans.keySet().toString().getBytes(StandardCharsets.UTF_8));
         components
                 .addBean(LiteApplication.class)
                 .type(LiteApplication.class)
+                .qualifier(Default.class)
+                .qualifier(NamedLiteral.of("muster-application-" + edition))
                 .withParam(LiteApplication.Creator.CLASSES, beans.keySet().toArray(String[]::new))
                 .createWith(LiteApplication.Creator.class);
         collections.forEach((name, type) -> addCollection(components, name, type, false));
