@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.service.collection.ClusterLatch;
+import io.muster.service.collection.ReplicatedMap;
 import io.muster.service.collection.ReplicatedQueue;
+import io.muster.service.internal.Waits;
 import io.muster.service.lock.ClusterReadWriteLock;
 import io.muster.service.lock.Held;
 import io.muster.testing.SimNodes;
@@ -18,13 +20,16 @@ import io.muster.testing.linear.Verdict;
 import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +49,16 @@ class CoordinationHistoriesTest {
     @Test
     void theQueueIsLinearizableThroughClients() {
         check(true, Service.COLLECTIONS, new CoordinationModels.QueueModel(), QueueClients::new);
+    }
+
+    @Test
+    void loadsAndCountsAreLinearizable() {
+        check(false, Service.COLLECTIONS, new CoordinationModels.CacheModel(), CacheClients::new);
+    }
+
+    @Test
+    void loadsAndCountsAreLinearizableThroughClients() {
+        check(true, Service.COLLECTIONS, new CoordinationModels.CacheModel(), CacheClients::new);
     }
 
     @Test
@@ -190,6 +205,36 @@ class CoordinationHistoriesTest {
 
         private static String id(ReplicatedQueue.Delivery<String> delivery) {
             return delivery.value() + ":" + delivery.attempt();
+        }
+    }
+
+    /** A cache of a source whose version only grows. After a removal, no call may return an earlier version. */
+    private static final class CacheClients extends Clients {
+        private long source;
+        private final Map<String, Long> invalidated = new HashMap<>();
+
+        @Override
+        void call(Services services, String name) throws Exception {
+            ReplicatedMap<String, Long> map = services.collections().map("m", String.class, Long.class);
+            String count = name + "/count";
+            long least = invalidated.getOrDefault(name, 0L);
+            Function<String, Long> loader = key -> {
+                long version = source;
+                Waits.doneUninterruptibly(services.node().host(), new CompletableFuture<>(), SHORT);
+                return version;
+            };
+            switch (random.nextInt(7)) {
+                case 0, 1 -> record("add", count, "", () -> map.increment(count, 1, LONG));
+                case 2 -> record("add", count, "", () -> map.merge(count, 1L, Long::sum, LONG));
+                case 3 -> record("load", count, "", () -> map.computeIfAbsent(count, key -> 0L));
+                case 4 -> {
+                    long version = ++source;
+                    map.remove(name);
+                    invalidated.merge(name, version, Math::max);
+                }
+                case 5 -> assertTrue(map.get(name, loader, LONG) >= least, "get has returned an invalidated value");
+                default -> assertTrue(map.computeIfAbsent(name, loader) >= least, "a stale value was stored");
+            }
         }
     }
 

@@ -5,7 +5,7 @@ import io.muster.testing.linear.Model;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The sequential specifications of the queue, the latch and the read-write lock. */
+/** The sequential specifications of the queue, the counts of a map, the latch and the read-write lock. */
 final class CoordinationModels {
     private CoordinationModels() {}
 
@@ -60,6 +60,20 @@ final class CoordinationModels {
                 }
             }
             return false;
+        }
+    }
+
+    /** The count of one key, where a load stores 0. */
+    static final class CacheModel implements Model<Long> {
+        @Override
+        public Long initial() {
+            return 0L;
+        }
+
+        @Override
+        public Step<Long> step(Long count, Action action) {
+            long next = action.verb().equals("add") ? count + 1 : count;
+            return new Step<>(next, Long.toString(next));
         }
     }
 

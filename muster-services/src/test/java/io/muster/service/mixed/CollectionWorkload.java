@@ -1,6 +1,7 @@
 package io.muster.service.mixed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.service.Services;
 import io.muster.service.collection.ReplicatedCounter;
@@ -15,12 +16,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-/** Each request draws a number from a counter, and puts it into a map for a day. No number is skipped or shared. */
+/** Each request draws a number from a counter, and puts it into a map for a day. No number is skipped or shared. It also loads that number into a cache, and counts itself. */
 final class CollectionWorkload implements Workload {
     private final Keys keys;
     private final Tally tally;
     private final Map<String, Long> drawn = new TreeMap<>();
     private final Set<String> requests = new TreeSet<>();
+    private final Map<String, Long> attempts = new TreeMap<>();
     private Recovery recovery = Recovery.NONE;
 
     CollectionWorkload(Keys keys, Tally tally) {
@@ -34,6 +36,10 @@ final class CollectionWorkload implements Workload {
 
     private static ReplicatedMap<String, Long> map(Services services) {
         return services.collections().map("drawn", String.class, Long.class);
+    }
+
+    private static ReplicatedMap<String, Long> cache(Services services) {
+        return services.collections().map("cache", String.class, Long.class);
     }
 
     @Override
@@ -50,6 +56,12 @@ final class CollectionWorkload implements Workload {
                     key == null ? counter(services).add(1) : counter(services).add(1, key);
             map(services).put(id, number, Duration.ofDays(1));
             drawn.put(id, number);
+            ReplicatedMap<String, Long> cache = cache(services);
+            assertEquals(number, cache.get(id + "/" + number, absent -> number, Duration.ofDays(1)));
+            cache.remove(id + "/" + number);
+            attempts.merge(id, 1L, Long::sum);
+            long count = cache.increment(id, 1, Duration.ofDays(1));
+            assertTrue(count >= 1 && count <= attempts.get(id), id + " has counted " + count);
         };
     }
 
@@ -83,6 +95,7 @@ final class CollectionWorkload implements Workload {
     @Override
     public void verifyGone(Services services) {
         assertEquals(Map.of(), new TreeMap<>(map(services)), "entries after their time to live");
+        assertEquals(Map.of(), new TreeMap<>(cache(services)), "loads and counts after their time to live");
         services.collections().delete("next");
         services.collections().delete("drawn");
     }
