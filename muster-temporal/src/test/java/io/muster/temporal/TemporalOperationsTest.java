@@ -29,6 +29,7 @@ import io.muster.testing.process.Await;
 import io.muster.testing.process.TemporalServer;
 import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
+import java.lang.reflect.Executable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -236,15 +237,22 @@ class TemporalOperationsTest {
         assertTrue(workflows
                 .signalWithStart(Shipment.class, "closed", parcel, "approve", "ann", "k", replace)
                 .created());
-        assertEquals("by ann", run.join(LIMIT));
-        assertFalse(workflows
-                .signalWithStart(Shipment.class, "closed", parcel, "approve", "ann", "k", replace)
-                .created());
+        assertEquals("by ann", workflows.handle(Shipment.class, "closed").join(LIMIT));
+        WorkflowHandle<String> next =
+                workflows.signalWithStart(Shipment.class, "closed", parcel, "approve", "ann", "k", replace);
+        assertFalse(next.created());
 
-        run.restart();
-        assertFalse(run.describe().state().closed());
-        run.terminate("enough");
-        run.delete();
-        Await.until("it is gone", LIMIT.multipliedBy(3), () -> run.find().isEmpty());
+        next.restart();
+        List<Executable> stale = List.of(
+                () -> run.join(LIMIT),
+                () -> run.signal("approve", "stale"),
+                run::cancel,
+                () -> run.terminate("stale"));
+        stale.forEach(call -> assertEquals(
+                "MUSTER-0880", assertThrows(ServiceException.class, call).code()));
+        assertFalse(next.describe().state().closed());
+        next.terminate("enough");
+        next.delete();
+        Await.until("it is gone", LIMIT.multipliedBy(3), () -> next.find().isEmpty());
     }
 }
