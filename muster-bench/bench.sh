@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs a benchmark on this machine. Data is written to target/bench and removed by the next run.
 #   bench.sh alternatives [NAME=VALUE ...] Muster beside what a team would run instead; needs redis-server and initdb on the PATH
-#       tables=collections,jobs,workflows,start
+#       tables=collections,cache,jobs,workflows,start
 #       systems=muster,redis,zookeeper,db_scheduler,db_scheduler_standbys,dbos,dbos_standbys,hazelcast,plain
 #       rounds=3 seconds=30 warm-up=100          the seconds of a sample, and of each system's warm-up
 #       port=24000 flag=FLAG                     the first of 13 ports, and a flag for each JVM; flag may be repeated

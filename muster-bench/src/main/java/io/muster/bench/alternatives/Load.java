@@ -6,6 +6,9 @@ enum Load {
     INCREMENT("increment"),
     PUT("put"),
     GET("get"),
+    HIT("cache hit"),
+    MISS("cache miss"),
+    COUNT("count with an expiry"),
     JOB("trivial job"),
     WORKFLOW("workflow of ten steps");
 

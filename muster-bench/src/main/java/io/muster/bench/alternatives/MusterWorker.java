@@ -47,6 +47,14 @@ public class MusterWorker {
     @Named("counter")
     ReplicatedCounter counter;
 
+    @Inject
+    @Named("cache")
+    ReplicatedMap<String, String> cache;
+
+    @Inject
+    @Named("counts")
+    ReplicatedMap<String, Long> counts;
+
     /** The job and the step. */
     @ApplicationScoped
     public static class Work {
@@ -119,6 +127,9 @@ public class MusterWorker {
         worker.on(Load.INCREMENT, caller -> counter.increment());
         worker.on(Load.PUT, caller -> map.put(Worker.randomKey(), Worker.VALUE));
         worker.on(Load.GET, caller -> Worker.check(Worker.VALUE.equals(map.get(Worker.randomKey()))));
+        worker.on(Load.HIT, caller -> cache.get(Worker.randomKey(), key -> Worker.VALUE, Worker.LONG_TTL));
+        worker.on(Load.MISS, caller -> cache.get(Worker.newKey(), key -> Worker.VALUE, Worker.SHORT_TTL));
+        worker.on(Load.COUNT, caller -> Worker.check(counts.increment(Worker.randomKey(), 1, Worker.LONG_TTL) > 0));
         worker.on(Load.JOB, caller -> jobs.enqueue(Work::run, (long) caller));
         worker.on(
                 Load.WORKFLOW,

@@ -5,6 +5,7 @@ import java.util.List;
 /** A comparison whose systems take turns in one run. */
 enum Table {
     COLLECTIONS,
+    CACHE,
     JOBS,
     WORKFLOWS,
     START;
@@ -12,6 +13,7 @@ enum Table {
     List<Product> products() {
         return switch (this) {
             case COLLECTIONS -> List.of(Product.MUSTER, Product.REDIS, Product.ZOOKEEPER);
+            case CACHE -> List.of(Product.MUSTER, Product.REDIS);
             case JOBS -> List.of(Product.MUSTER, Product.DB_SCHEDULER, Product.DB_SCHEDULER_STANDBYS);
             case WORKFLOWS -> List.of(Product.MUSTER, Product.DBOS, Product.DBOS_STANDBYS);
             case START -> List.of(Product.MUSTER, Product.HAZELCAST, Product.PLAIN);
@@ -21,6 +23,7 @@ enum Table {
     List<Load> loads() {
         return switch (this) {
             case COLLECTIONS -> List.of(Load.LOCK, Load.INCREMENT, Load.PUT, Load.GET);
+            case CACHE -> List.of(Load.HIT, Load.MISS, Load.COUNT);
             case JOBS -> List.of(Load.JOB);
             case WORKFLOWS -> List.of(Load.WORKFLOW);
             case START -> List.of();

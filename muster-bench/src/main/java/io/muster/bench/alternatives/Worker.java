@@ -26,6 +26,13 @@ final class Worker {
     static final int STEPS = 10;
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+
+    /** The time to live of the entries that a sample hits or counts. */
+    static final Duration LONG_TTL = Duration.ofDays(1);
+
+    /** The time to live of the entries that misses store, which keeps their number steady. */
+    static final Duration SHORT_TTL = Duration.ofSeconds(2);
+
     private static final LongAdder STARTED = new LongAdder();
 
     final int port;
@@ -50,6 +57,11 @@ final class Worker {
 
     static String randomKey() {
         return KEYS.get(ThreadLocalRandom.current().nextInt(KEYS.size()));
+    }
+
+    /** Returns a key that no cache has. */
+    static String newKey() {
+        return Long.toHexString(ThreadLocalRandom.current().nextLong());
     }
 
     static void check(boolean right) {
