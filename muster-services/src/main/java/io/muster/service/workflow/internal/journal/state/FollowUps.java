@@ -23,15 +23,18 @@ final class FollowUps {
 
     /** The first such start for a key, with its log time. Later ones merge with it, unless they are moves. */
     record Row(JournalCommand.Start start, long time) {
-        /** Returns the start that follows a run, with the rest of its delay. */
+        /** Returns the start that continues the work of a run. */
         JournalCommand.Start startAfter(RunEdit run) {
-            long now = run.logTime();
+            return startAt(run.logTime()).continuing(run.origin, run.context.level());
+        }
+
+        /** Returns the start with the rest of its delay at a log time. */
+        JournalCommand.Start startAt(long now) {
             JournalCommand.Launch asked = Objects.requireNonNull(start.launch());
             long delay = Math.max(0, time + asked.delay() - now);
             var launch = new JournalCommand.Launch(
                     asked.given(), delay, asked.timeLimit(), asked.ifClosed(), null, asked.notBefore(), asked.moves());
-            return new JournalCommand.Start(start.key(), start.spec(), start.inputHash(), null, launch)
-                    .continuing(run.origin, run.context.level());
+            return new JournalCommand.Start(start.key(), start.spec(), start.inputHash(), null, launch);
         }
     }
 
