@@ -14,12 +14,12 @@ import io.muster.service.workflow.WorkflowFailedException;
 import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
-import java.lang.reflect.Executable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** A handle from a start follows its work, and never reaches an unrelated start. */
 @Tag("slow")

@@ -29,7 +29,6 @@ import io.muster.testing.process.Await;
 import io.muster.testing.process.TemporalServer;
 import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
-import java.lang.reflect.Executable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +37,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests, start options, values, searches and repairs on a real Temporal server. */
