@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.UUID;
+import org.glassfish.jersey.weld.se.WeldRequestScope;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +27,7 @@ class QuotesTest {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         try (SeContainer container = HelidonProcess.container()
-                .addBeanClasses(QuoteResource.class, Counters.class)
+                .addBeanClasses(QuoteResource.class, Counters.class, WeldRequestScope.class)
                 .initialize()) {
             int port = container.getBeanManager().getExtension(ServerCdiExtension.class).port();
             String quote = "http://127.0.0.1:" + port + "/quotes/lamp";

@@ -10,7 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.cdi.release.Builds.First;
 import io.muster.cdi.release.Builds.Second;
 import io.muster.cdi.release.Editions.Original;
+import io.muster.service.collection.ReplicatedCounter;
 import io.muster.testing.files.Directories;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.inject.Named;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,6 +153,27 @@ class CrashedBuildTest {
         Files.move(directory.resolve("first"), directory.resolve("n1"));
         cluster.startAll(Original.class);
         assertEquals(3, cluster.on(1, Original.class).count());
+    }
+
+    @ApplicationScoped
+    static class OnlyACounter {
+        @Inject
+        @Named("visits")
+        ReplicatedCounter visits;
+
+        long visit() {
+            return visits.increment();
+        }
+    }
+
+    @Test
+    void aDevelopmentNodeStartsAfterItsLastBeanIsDeleted() {
+        cluster.properties.put("muster.preset", "development");
+        cluster.startAll(Original.class);
+        cluster.on(1, Original.class).stock(3, 1);
+        cluster.startAll(OnlyACounter.class);
+        assertEquals(1, cluster.on(1, OnlyACounter.class).visit());
+        assertTrue(Files.exists(directory.resolve("n1/outdated-1")));
     }
 
     @Test

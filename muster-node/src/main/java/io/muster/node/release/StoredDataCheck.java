@@ -78,7 +78,8 @@ public final class StoredDataCheck {
     private @Nullable String check(String group, int id, CommandHandler handler) {
         CodeOutline found = group.startsWith("muster-") || config.client() ? null : CodeOutline.of(handler);
         if (found == null) {
-            return null;
+            boolean lostItsCode = thorough && outlines.active(id) != 0 && !Generation.hasEnded(storage.restored(id));
+            return lostItsCode ? "it has no replicated bean left" : null;
         }
         CodeOutline own = found.with(ReleaseKey.of(config).text());
         Restored restored = storage.restored(id);
