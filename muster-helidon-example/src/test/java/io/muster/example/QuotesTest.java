@@ -29,7 +29,10 @@ class QuotesTest {
         try (SeContainer container = HelidonProcess.container()
                 .addBeanClasses(QuoteResource.class, Counters.class, WeldRequestScope.class)
                 .initialize()) {
-            int port = container.getBeanManager().getExtension(ServerCdiExtension.class).port();
+            int port = container
+                    .getBeanManager()
+                    .getExtension(ServerCdiExtension.class)
+                    .port();
             String quote = "http://127.0.0.1:" + port + "/quotes/lamp";
             String key = UUID.randomUUID().toString();
             String first = send("GET", quote, key);
@@ -41,7 +44,9 @@ class QuotesTest {
                 assertEquals("200 {\"accepted\":1}", send("POST", quote + "/accept/ann", key));
             }
             assertEquals("429", send("POST", quote + "/accept/ann", key).substring(0, 3));
-            assertEquals("200 {\"accepted\":1}", send("POST", quote + "/accept/bob", UUID.randomUUID().toString()));
+            assertEquals(
+                    "200 {\"accepted\":1}",
+                    send("POST", quote + "/accept/bob", UUID.randomUUID().toString()));
         }
     }
 

@@ -79,7 +79,11 @@ class FailureJobsTest {
                     Hooks hooks = new Hooks(on);
                     JobOptions queued = JobOptions.DEFAULT.withAttempts(ActivityOptions.DEFAULT.withQueue("support"));
                     on.jobs().register(hooks, "notice", queued.withName("notice"));
-                    on.jobs().register(hooks, "deliver", JobOptions.DEFAULT.withOnFailure("notice").withAttempts(TWICE));
+                    on.jobs()
+                            .register(
+                                    hooks,
+                                    "deliver",
+                                    JobOptions.DEFAULT.withOnFailure("notice").withAttempts(TWICE));
                 },
                 Service.WORKFLOWS);
         run(5);
@@ -132,14 +136,23 @@ class FailureJobsTest {
             noticeKeys.clear();
             start(seed);
             SplittableRandom random = new SplittableRandom(seed);
-            List<String> servers = IntStream.range(10, 40).mapToObj(i -> "s" + i).toList();
-            cluster.on("n1").jobs().of(Hooks::deliver).enqueueAll(servers, server -> server, server -> StartOptions.DEFAULT
-                    .withDelay(Duration.ofMillis(random.nextInt(15_000))));
+            List<String> servers =
+                    IntStream.range(10, 40).mapToObj(i -> "s" + i).toList();
+            cluster.on("n1")
+                    .jobs()
+                    .of(Hooks::deliver)
+                    .enqueueAll(
+                            servers,
+                            server -> server,
+                            server -> StartOptions.DEFAULT.withDelay(Duration.ofMillis(random.nextInt(15_000))));
             IntStream.range(0, 4).forEach(round -> cluster.strike(random));
             run(90);
             assertEquals(
                     servers,
-                    notices.stream().map(notice -> notice.substring(0, 3)).sorted().toList(),
+                    notices.stream()
+                            .map(notice -> notice.substring(0, 3))
+                            .sorted()
+                            .toList(),
                     "seed " + seed);
             cluster.sim().converge();
             cluster.close();

@@ -157,7 +157,8 @@ final class Executions {
                 Instant.ofEpochMilli(origin.started() == 0 ? begun : origin.started()),
                 Instant.ofEpochMilli(
                         open ? Math.max(begun, progress.updated()) : Timestamps.toMillis(raw.getCloseTime())));
-        var snapshot = new Snapshot(info, now.result(), progress.fault(), false, origin.given().first());
+        var snapshot = new Snapshot(
+                info, now.result(), progress.fault(), false, origin.given().first());
         return new Found(raw.getExecution(), origin, snapshot, response);
     }
 

@@ -82,7 +82,8 @@ record Starter(Host host, Server server, Executions executions, WorkflowCatalog 
         if (signal == null && !existing.origin().inputHash().equals(origin.inputHash())) {
             throw Refusals.conflict(type.name(), key);
         }
-        return new WorkflowEngine.Launched(existing.origin().runId(), false, existing.origin().firstRunId());
+        return new WorkflowEngine.Launched(
+                existing.origin().runId(), false, existing.origin().firstRunId());
     }
 
     void restart(Executions.Found closed, int version) {
@@ -93,8 +94,15 @@ record Starter(Host host, Server server, Executions executions, WorkflowCatalog 
                         info.type(), info.key(), "no longer has its first input: delete it, and start it again"));
         Stored.Given given = closed.origin().given();
         long deadline = given.deadline() > LogClock.timeOfDay(host).toEpochMilli() ? given.deadline() : 0;
-        Stored.Origin origin =
-                origin(version, input, new Stored.Given(given.attributes(), given.context(), deadline, "", closed.origin().firstRunId()));
+        Stored.Origin origin = origin(
+                version,
+                input,
+                new Stored.Given(
+                        given.attributes(),
+                        given.context(),
+                        deadline,
+                        "",
+                        closed.origin().firstRunId()));
         if (!create(
                 WorkflowIds.name(info.type(), info.key()),
                 new Stored.Start(origin, input, null, catalog.newSecret(host)),

@@ -71,7 +71,8 @@ record TemporalExecution(
     public Optional<WorkflowEngine.Started> started() {
         return executions.find(type, key).flatMap(found -> executions
                 .firstInput(found)
-                .map(input -> new WorkflowEngine.Started(found.origin().runId(), found.origin().firstRunId(), input)));
+                .map(input -> new WorkflowEngine.Started(
+                        found.origin().runId(), found.origin().firstRunId(), input)));
     }
 
     @Override
@@ -288,7 +289,8 @@ record TemporalExecution(
             }
             request.setWorkflowExecution(
                     firstRunId == null ? Executions.latest(found.run().getWorkflowId()) : found.run());
-            if (server.write(stub -> stub.signalWorkflowExecution(request.build())).isPresent()) {
+            if (server.write(stub -> stub.signalWorkflowExecution(request.build()))
+                    .isPresent()) {
                 return true;
             }
             found = require();

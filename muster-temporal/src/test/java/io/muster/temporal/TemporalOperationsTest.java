@@ -244,10 +244,7 @@ class TemporalOperationsTest {
 
         next.restart();
         List<Executable> stale = List.of(
-                () -> run.join(LIMIT),
-                () -> run.signal("approve", "stale"),
-                run::cancel,
-                () -> run.terminate("stale"));
+                () -> run.join(LIMIT), () -> run.signal("approve", "stale"), run::cancel, () -> run.terminate("stale"));
         stale.forEach(call -> assertEquals(
                 "MUSTER-0880", assertThrows(ServiceException.class, call).code()));
         assertFalse(next.describe().state().closed());

@@ -26,7 +26,6 @@ final class Worker {
     static final int STEPS = 10;
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-
     /** The time to live of the entries that a sample hits or counts. */
     static final Duration LONG_TTL = Duration.ofDays(1);
 

@@ -168,7 +168,9 @@ class LoadingMapTest extends ClientFixture {
     void onlyGetReturnsAValueWhoseStoreIsRefused() {
         String huge = "x".repeat(2 << 20);
         assertEquals(huge, map("n1").get("huge", key -> huge, MINUTE));
-        assertEquals(1, warnings.stream().filter(line -> line.startsWith("MUSTER-0819")).count());
+        assertEquals(
+                1,
+                warnings.stream().filter(line -> line.startsWith("MUSTER-0819")).count());
 
         String large = "x".repeat(200_000);
         IntStream.range(0, 20).forEach(i -> map("n1").put("filler" + i, large));
@@ -243,7 +245,8 @@ class LoadingMapTest extends ClientFixture {
     void wrongCallsAreRefused() {
         assertThrows(UnsupportedOperationException.class, () -> map("n1").increment("a", 1, MINUTE));
         assertThrows(IllegalArgumentException.class, () -> map("n1").get("a", slow("n1", 0), Duration.ZERO));
-        assertThrows(UnsupportedOperationException.class, () -> map("n1").readOnly().get("a", slow("n1", 0), MINUTE));
+        assertThrows(
+                UnsupportedOperationException.class, () -> map("n1").readOnly().get("a", slow("n1", 0), MINUTE));
         assertEquals(List.of(), loads);
     }
 }

@@ -46,7 +46,10 @@ sealed interface DataQuery {
      * @param number a count or a version, depending on the query
      * @param removed for a key that {@link Find} has missed, the version of its last removal
      */
-    record Found(long number, List<Entry> entries, @Added(level = Levels.CACHES) long removed) {
+    record Found(
+            long number,
+            List<Entry> entries,
+            @Added(level = Levels.CACHES) long removed) {
         Found(long number, List<Entry> entries) {
             this(number, entries, 0);
         }

@@ -64,7 +64,10 @@ public final class JobClient implements Jobs {
             @Nullable Duration keyWindow,
             ActivityType.Body body) {
         WorkflowOptions identity = new WorkflowOptions(
-                PREFIX + nameOf(bean, method, options), 1, options.retention(), options.attempts().queue());
+                PREFIX + nameOf(bean, method, options),
+                1,
+                options.retention(),
+                options.attempts().queue());
         return catalog.addJob(identity, keyWindow, options.attempts(), options.onFailure(), bean, method, body);
     }
 

@@ -198,8 +198,8 @@ class ExecutionClient implements WorkflowExecution {
         Optional<WorkflowEngine.Answer> found = startWait()
                 .run(
                         limit,
-                        left -> Optional.ofNullable(in(target)
-                                .request(new WorkflowEngine.Message(name, encoded, id), left)),
+                        left -> Optional.ofNullable(
+                                in(target).request(new WorkflowEngine.Message(name, encoded, id), left)),
                         TimeoutException::new);
         WorkflowEngine.Answer answer =
                 found.orElseThrow(() -> new TimeoutException(this + " has not answered the request '" + name
@@ -231,10 +231,7 @@ class ExecutionClient implements WorkflowExecution {
         for (Bytes known = null; ; ) {
             Bytes seen = known;
             WorkflowEngine.Published found = startWait()
-                    .run(
-                            Waits.left(host, deadline),
-                            left -> in(target).published(name, seen, left),
-                            StartWait::notYet);
+                    .run(Waits.left(host, deadline), left -> in(target).published(name, seen, left), StartWait::notYet);
             known = found.value();
             Optional<T> value = Optional.ofNullable(known)
                     .map(bytes -> catalog.payloads().checked("the published value '" + name + "'", valueType, bytes))
@@ -396,10 +393,7 @@ class ExecutionClient implements WorkflowExecution {
         @Override
         public O join(Duration limit) throws InterruptedException, TimeoutException {
             WorkflowEngine target = engine();
-            return joined(
-                    startWait()
-                            .run(limit, left -> in(target).await(left), TimeoutException::new),
-                    limit);
+            return joined(startWait().run(limit, left -> in(target).await(left), TimeoutException::new), limit);
         }
 
         O joined(WorkflowEngine.Snapshot found, Duration limit) throws TimeoutException {

@@ -221,12 +221,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
             return null;
         };
         WorkflowType added = new WorkflowType(
-                this,
-                WorkflowCode.class,
-                options,
-                keyWindow,
-                replay -> replay.apply(code),
-                argumentType);
+                this, WorkflowCode.class, options, keyWindow, replay -> replay.apply(code), argumentType);
         jobArguments.put(name, argumentType);
         if (failureJob != null) {
             failureJobs.put(name, failureJob);
@@ -243,7 +238,9 @@ public final class WorkflowCatalog implements WorkflowRegistry {
             throw new IllegalArgumentException("its onFailure is '" + Names.shown(name, 100) + "', but no other job"
                     + " has that name. Use the name of a job, by default Class.method; without CDI, register it first");
         }
-        if (!UserValues.boxed(taken).getTypeName().equals(UserValues.boxed(argument).getTypeName())) {
+        if (!UserValues.boxed(taken)
+                .getTypeName()
+                .equals(UserValues.boxed(argument).getTypeName())) {
             throw new IllegalArgumentException("its onFailure job '" + name + "' takes " + taken.getTypeName()
                     + ", and would get " + argument.getTypeName() + ". Give both methods the same parameter");
         }

@@ -48,7 +48,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param firstRunId the work that the calls are bound to, or null
  */
-record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCommand, JournalReply> client, RunKey key, @Nullable String firstRunId)
+record JournalExecution(
+        JournalEngine engine,
+        PartClient<JournalState, JournalCommand, JournalReply> client,
+        RunKey key,
+        @Nullable String firstRunId)
         implements StoredExecution {
     private static final Limit SIGNALS = new Limit(
             "unread signals of an execution", JournalTables.SIGNALS_MAX, false, "receive them, or send fewer");
@@ -73,9 +77,10 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         }
         // The shard keeps the outcome of a job until the one that has replaced it ends.
         var any = new JournalQueries.OutcomeOf(key, 0);
-        return Optional.of(Optional.ofNullable(client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.OUTCOME, any))
-                .filter(replaced -> replaced.belongsTo(firstRunId))
-                .orElseThrow(() -> Refusals.replaced(key.type(), key.key())));
+        return Optional.of(
+                Optional.ofNullable(client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.OUTCOME, any))
+                        .filter(replaced -> replaced.belongsTo(firstRunId))
+                        .orElseThrow(() -> Refusals.replaced(key.type(), key.key())));
     }
 
     /** Throws if an unrelated start has the key. Work never gets its key back, so this covers all earlier reads. */
@@ -107,8 +112,10 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         return Optional.ofNullable(client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.COPY, key))
                 .map(JournalTables.Copy::execution)
                 .flatMap(run -> Optional.ofNullable(run.startedWith())
-                        .map(input ->
-                                new WorkflowEngine.Started(run.origin().runId().toString(), run.origin().firstRunId().toString(), input)));
+                        .map(input -> new WorkflowEngine.Started(
+                                run.origin().runId().toString(),
+                                run.origin().firstRunId().toString(),
+                                input)));
     }
 
     @Override
@@ -254,7 +261,9 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     @Override
     public List<RetryStep> previewRetry(int slot, boolean anew) {
         try {
-            return new RetryInspection(engine, client, key, slot, anew).inspect().steps();
+            return new RetryInspection(engine, client, key, slot, anew)
+                    .inspect()
+                    .steps();
         } finally {
             requireOwnKey();
         }
@@ -294,8 +303,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     public void restart() {
         WorkflowType code = engine.catalog().workflow(key.type());
         engine.room().forReopening(shard(), key);
-        call(new JournalCommand.Restart(
-                        key, code == null ? 0 : code.options().version()));
+        call(new JournalCommand.Restart(key, code == null ? 0 : code.options().version()));
     }
 
     @Override
@@ -313,8 +321,8 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         if (first.closed() || !Objects.equals(first.value(), known) || !limit.isPositive()) {
             return first;
         }
-        Optional<WorkflowEngine.Published> changed =
-                client.await(shard(), JournalQueries.PUBLISHED, new JournalQueries.ValueOf(key, value, known, true), limit);
+        Optional<WorkflowEngine.Published> changed = client.await(
+                shard(), JournalQueries.PUBLISHED, new JournalQueries.ValueOf(key, value, known, true), limit);
         requireOwnKey();
         return changed.orElseGet(() -> require(JournalQueries.PUBLISHED, current));
     }

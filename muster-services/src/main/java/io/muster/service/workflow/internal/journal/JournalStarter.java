@@ -145,7 +145,8 @@ final class JournalStarter {
         }
         try {
             new JournalExecution(engine, client, key).signal(signal.name(), signal.value(), signal.idempotencyKey());
-            return new WorkflowEngine.Launched(present.get().info().runId(), false, present.get().firstRunId());
+            return new WorkflowEngine.Launched(
+                    present.get().info().runId(), false, present.get().firstRunId());
         } catch (ServiceException e) {
             if (isGone(e)) {
                 return null;

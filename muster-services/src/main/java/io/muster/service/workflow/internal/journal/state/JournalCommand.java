@@ -323,7 +323,13 @@ public sealed interface JournalCommand {
                 case Park park -> new Park(Names.shown(park.reason(), 150), park.retry(), null);
                 case Note note -> new Note(Names.shown(note.stall(), 150));
                 case End end ->
-                    new End(end.state(), end.result(), Names.shown(end.failure(), 150), null, end.rejected(), end.then());
+                    new End(
+                            end.state(),
+                            end.result(),
+                            Names.shown(end.failure(), 150),
+                            null,
+                            end.rejected(),
+                            end.then());
                 case Attempted attempt
                 when attempt.fault() != null ->
                     new Attempted(
@@ -475,7 +481,8 @@ public sealed interface JournalCommand {
     record Unchanged() implements Progress {}
 
     /** The job that a failed one enqueues. Apply adds the key, the argument and the context. */
-    record FailureJob(String type, Origin.Spec spec, @Nullable Admission admission) {}
+    record FailureJob(
+            String type, Origin.Spec spec, @Nullable Admission admission) {}
 
     /**
      * Closes the execution.

@@ -411,7 +411,11 @@ public final class JournalTables {
 
     WorkflowEngine.Snapshot snapshot(RunKey key, Execution run) {
         return new WorkflowEngine.Snapshot(
-                info(key, run), run.result(), run.fault(), false, Objects.toString(run.origin().first(), null));
+                info(key, run),
+                run.result(),
+                run.fault(),
+                false,
+                Objects.toString(run.origin().first(), null));
     }
 
     /** Returns the {@link Origin#firstRunId} of the execution with a key, or null. A receipt has only its own id. */

@@ -53,12 +53,15 @@ record RunEnding(RunEdit run) {
                 job.type(), Names.shown(run.key.key(), 200) + "~" + run.origin.runId() + "~" + run.extras.round());
         Bytes argument = run.origin.spec().input();
         Origin.Spec spec = new Origin.Spec(
-                job.spec().version(), job.spec().retention(), argument, job.spec().keyWindow());
+                job.spec().version(),
+                job.spec().retention(),
+                argument,
+                job.spec().keyWindow());
         Extras.Given failed = run.extras.given();
         SortedMap<String, String> context = new TreeMap<>(failed.context());
         context.put(Attempt.CAUSE, cause);
-        var launch = JournalCommand.Launch.of(
-                new Extras.Given(failed.attributes(), context, 0, "", job.admission(), null));
+        var launch =
+                JournalCommand.Launch.of(new Extras.Given(failed.attributes(), context, 0, "", job.admission(), null));
         run.sendTo(key, new JournalCommand.Start(key, spec, Bytes.hash64(argument.array()), null, launch));
     }
 
