@@ -36,7 +36,7 @@ record Loader<V>(Slots<V> slots, Bytes key, Supplier<@Nullable V> source, long t
 
     /** Returns a value that the map holds, or null if the source has none. */
     @Nullable
-    V getStored() {
+    V stored() {
         for (int i = 0; i < LOADS_MAX; i++) {
             SharedLoads.Result result = findOrLoad(true);
             if (result.refusal() != null) {

@@ -158,7 +158,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
 
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> loader) {
-        return loader(key, loader, 0).getStored();
+        return loader(key, loader, 0).stored();
     }
 
     private Loader<V> loader(K key, Function<? super K, ? extends @Nullable V> function, long ttlMillis) {
