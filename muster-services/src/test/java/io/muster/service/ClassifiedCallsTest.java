@@ -265,7 +265,15 @@ class ClassifiedCallsTest extends KeyedFixture {
 
     private void collections() {
         jdkCollections();
+        expiringEntries();
         otherCollections();
+    }
+
+    private void expiringEntries() {
+        call(Role.KEYED, "ReplicatedMap.increment/3", () -> data().map("counts", String.class, Long.class)
+                .increment("a", 1, DAY));
+        call(Role.EXEMPT, "ReplicatedMap.get/3", () -> map().get("d", k -> NEW, DAY));
+        call(Role.REFUSED, "ReplicatedMap.merge/4", () -> map().merge("a", NEW, (one, other) -> NEW, DAY));
     }
 
     private void jdkCollections() {
@@ -285,10 +293,6 @@ class ClassifiedCallsTest extends KeyedFixture {
         call(Role.KEYED, "ReplicatedMap.remove/2", () -> map().remove("a", OLD));
         action(Role.KEYED, "ReplicatedMap.clear/0", () -> map().clear());
         call(Role.KEYED, "ReplicatedMap.keySet/0", () -> map().keySet().remove("a"));
-        call(Role.KEYED, "ReplicatedMap.increment/3", () -> data().map("counts", String.class, Long.class)
-                .increment("a", 1, DAY));
-        call(Role.EXEMPT, "ReplicatedMap.get/3", () -> map().get("d", k -> NEW, DAY));
-        call(Role.REFUSED, "ReplicatedMap.merge/4", () -> map().merge("a", NEW, (one, other) -> NEW, DAY));
         call(Role.REFUSED, "ReplicatedMap.compute/2", () -> map().compute("a", (k, v) -> NEW));
         call(Role.REFUSED, "ReplicatedMap.computeIfPresent/2", () -> map().computeIfPresent("a", (k, v) -> NEW));
         call(Role.REFUSED, "ReplicatedMap.merge/3", () -> map().merge("a", NEW, (a, b) -> b));

@@ -67,7 +67,10 @@ final class Stored {
         }
     }
 
-    /** What a start has asked for. The deadline is a time in milliseconds, or 0. For a restart, {@code first} is the id of the first execution. */
+    /**
+     * What a start has asked for. The deadline is a time in milliseconds, or 0. For a restart, {@code first} is the id
+     * of the first execution.
+     */
     record Given(
             SortedMap<String, String> attributes,
             SortedMap<String, String> context,

@@ -16,7 +16,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-/** Each request draws a number from a counter, and puts it into a map for a day. No number is skipped or shared. It also loads that number into a cache, and counts itself. */
+/**
+ * Each request draws a number from a counter, and puts it into a map for a day. No number is skipped or shared. It also
+ * loads that number into a cache, and counts itself.
+ */
 final class CollectionWorkload implements Workload {
     private final Keys keys;
     private final Tally tally;

@@ -17,7 +17,10 @@ import java.util.Set;
 
 /** Finds the rows, sessions and idempotency keys that replicas still hold. No API shows them, so it reads internals. */
 final class Residue {
-    /** These tables have one row for each shard, pair of shards, change stream, job type or queue, or keep the last removals. */
+    /**
+     * These tables have one row for each shard, pair of shards, change stream, job type or queue, or keep the last
+     * removals.
+     */
     private static final Set<String> PERMANENT = Set.of(
             "shard.secret",
             "shard.sent",

@@ -197,7 +197,9 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
         return new DataReply.Count(sum);
     }
 
-    /** Returns null if the sum overflows, or if a class of the application that is also named Long has stored the row. */
+    /**
+     * Returns null if the sum overflows, or if a class of the application that is also named Long has stored the row.
+     */
     private @Nullable Long sum(DataTable.@Nullable Row row, long delta) {
         try {
             return row == null

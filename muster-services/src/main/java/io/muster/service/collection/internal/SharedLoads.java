@@ -61,7 +61,8 @@ final class SharedLoads {
     }
 
     /**
-     * Returns the result of a load that began after the last removal of the entry. If none runs, it runs {@code loader}.
+     * Returns the result of a load that began after the last removal of the entry. If none runs, it runs {@code
+     * loader}.
      *
      * @param earlier the load that ran before the read, which may have ended since
      * @param miss the linearizable read that has missed the entry

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the activities that run on this node, and shares the permits by a {@link FairQueue}. An activity holds no
- * permit while it waits for a service. A thread that ignores its interrupt is abandoned, and counts against a bound of its own instead. This
- * class is thread-safe.
+ * permit while it waits for a service. A thread that ignores its interrupt is abandoned, and counts against a bound of
+ * its own instead. This class is thread-safe.
  */
 public final class ActivityPermits {
     /** How long interrupted code has to return before it is abandoned. */
