@@ -85,7 +85,7 @@ record Loader<V>(Slots<V> slots, Bytes key, Supplier<@Nullable V> source, long t
     /** Makes the group record removals if it can, and reads the entry again. */
     private DataQuery.Found recordRemovals(boolean mustStore) {
         try {
-            var unused = aside(() -> slots.access().group().call(new DataCommand.RecordRemovals()));
+            var _ = aside(() -> slots.access().group().call(new DataCommand.RecordRemovals()));
         } catch (MusterException refused) {
             // Until every member is upgraded, computeIfAbsent stores without the check, and a cache stores nothing.
             if (mustStore && !(refused instanceof NotReadyException)) {

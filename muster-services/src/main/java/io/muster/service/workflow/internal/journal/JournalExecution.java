@@ -95,7 +95,7 @@ record JournalExecution(
 
     /** Writes a command, with the key of the request if the caller has claimed one. */
     private void call(JournalCommand command) {
-        var unused = call(command, client.options().withIdempotencyKey(RequestKey.next()));
+        var _ = call(command, client.options().withIdempotencyKey(RequestKey.next()));
     }
 
     private JournalReply call(JournalCommand command, WriteOptions options) {
