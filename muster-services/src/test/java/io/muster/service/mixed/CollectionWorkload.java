@@ -42,7 +42,7 @@ final class CollectionWorkload implements Workload {
     }
 
     private static ReplicatedMap<String, Long> cache(Services services) {
-        return services.collections().map("cache", String.class, Long.class);
+        return services.collections().map("loads", String.class, Long.class);
     }
 
     @Override
