@@ -271,6 +271,7 @@ class ConfigSpellingTest {
             cluster.leader();
             String peers = "n1=" + cluster.address(0) + ",n2=" + cluster.address(1);
             Cluster.Member added = cluster.initialVoters(2).with(PEERS, peers).start(1);
+            cluster.awaitVoters(2);
             added.write("a");
             assertEquals(List.of("a"), cluster.get(0).read());
         }

@@ -549,10 +549,9 @@ class HeapBudgetTest {
         DurableTopic<String> remote = services.get("n4").topics().durable("t", String.class);
         remote.publish(LARGE);
 
-        List.of("n1", "n2", "n3").forEach(id -> sim.holdHeap(id, () -> 23_000_000));
-        sim.runFor(Duration.ofSeconds(10));
+        fill(250, i -> put(100 + i, 1));
 
-        fill(4, i -> remote.publish(LARGE));
+        fill(5, i -> remote.publish(LARGE));
     }
 
     @Test
