@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Answer;
+import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
 import io.muster.testing.scale.Timeouts;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,7 +123,7 @@ class FullHeapIT {
         cluster.awaitReady();
 
         delete(first, 10, count / 4);
-        await(() -> first.http().put("/kv/again", VALUE).ok());
+        Await.until("writes resume", TIMEOUT, () -> first.http().put("/kv/again", VALUE).ok());
         cluster.awaitEqualDigests();
         cluster.nodes().forEach(node -> assertFalse(node.printed().contains("OutOfMemoryError"), node.id()));
     }
@@ -140,14 +140,6 @@ class FullHeapIT {
                 HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
                 assertEquals(200, response.statusCode(), response.body());
             }
-        }
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, "writes have not resumed");
-            Thread.sleep(200);
         }
     }
 
