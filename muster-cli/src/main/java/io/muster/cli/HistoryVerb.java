@@ -34,6 +34,13 @@ final class HistoryVerb implements Runnable {
     @Nullable
     String text;
 
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "Only calls with this whole value in an argument; JSON for a record.")
+    @Nullable
+    String key;
+
     @Option(names = "--since", paramLabel = "TIME", description = "A time, or an age such as 10m.")
     @Nullable
     String since;
@@ -66,7 +73,7 @@ final class HistoryVerb implements Runnable {
                 .value(
                         HistoryRoutes.PastWrites.class,
                         Operation.BEANS_HISTORY.with(
-                                name, beans.group, method, text, since, before, oldestFirst, from, limit)));
+                                name, beans.group, method, text, since, before, oldestFirst, from, limit, key)));
         cli.output.either(
                 page,
                 () -> cli.output.table(
@@ -80,7 +87,12 @@ final class HistoryVerb implements Runnable {
             cli.output.note("continue with --from " + page.next());
         } else if (page.writes().isEmpty()) {
             cli.output.note("no retained write of " + name + " in group " + page.group()
-                    + " matches: check the name and the filters; 'muster status' shows where the history begins");
+                    + " matches: check the name and the filters"
+                    + page.logStart()
+                            .map(start -> ". This node has the whole log from index " + start.index()
+                                    + (start.time() == null ? "" : ", " + start.time())
+                                    + "; ask another member for earlier writes")
+                            .orElse(""));
         }
     }
 
@@ -89,7 +101,7 @@ final class HistoryVerb implements Runnable {
         return new Row(
                 write.index(),
                 write.time(),
-                write.method() + (write.voided() ? " (voided)" : ""),
+                write.method() + (write.voided() ? " (voided)" : "") + write.repeats().map(index -> " (repeats " + index + ")").orElse(""),
                 write.calls(),
                 json.length() > ARGUMENTS_MAX ? json.substring(0, ARGUMENTS_MAX) + "..." : json);
     }

@@ -26,12 +26,14 @@ public interface History {
     /**
      * A search for writes. An empty text or method matches all.
      *
+     * @param key a JSON tree that an argument must have as a whole value, at any depth; or null
      * @param from the index at which the search begins, or 0 for the end at which its order begins
      */
     record Search(
             String target,
             String method,
             String text,
+            @Nullable Object key,
             Instant since,
             Instant before,
             boolean oldestFirst,
@@ -43,11 +45,16 @@ public interface History {
      *
      * @param calls the number of matching calls, which exceeds 1 only in a bulk write
      * @param arguments JSON with sensitive values masked
+     * @param repeats the index of an earlier entry with the same idempotency key, or 0 if none was found
      */
-    record LoggedWrite(long index, Instant time, String method, int calls, boolean voided, String arguments) {}
+    record LoggedWrite(
+            long index, Instant time, String method, int calls, boolean voided, String arguments, long repeats) {}
+
+    /** The entry from which this node has the log without a gap. The time is null if no write follows it. */
+    record LogStart(long index, @Nullable Instant time) {}
 
     /** A page of a search, which continues at the index {@code next} unless that is 0. */
-    record WritePage(List<LoggedWrite> writes, long next) {}
+    record WritePage(List<LoggedWrite> writes, long next, LogStart start) {}
 
     /**
      * A rebuilt state. It is not a replica, and nothing changes it.

@@ -147,7 +147,7 @@ class RewoundBeansTest {
         return history.writes(
                 GROUP,
                 history.codeOf(GROUP),
-                new History.Search("Club", method, text, Instant.MIN, Instant.MAX, oldest, from, 3),
+                new History.Search("Club", method, text, null, Instant.MIN, Instant.MAX, oldest, from, 3),
                 WAIT);
     }
 

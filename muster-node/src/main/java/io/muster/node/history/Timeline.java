@@ -137,6 +137,16 @@ final class Timeline {
         return Math.min(read(1, 0).first(), Objects.requireNonNullElse(archive.entries.ceilingKey(0L), Long.MAX_VALUE));
     }
 
+    /** Returns where the retained entries begin that reach the present. A crash can leave a gap before them. */
+    History.LogStart unbrokenStart() {
+        long first = read(1, 0).first();
+        for (RetainedFile file = archive.holding(first - 1); file != null; file = archive.holding(first - 1)) {
+            first = file.first();
+        }
+        long millis = first > end ? 0 : RetainedFile.firstMillis(load(first, end));
+        return new History.LogStart(first, millis == 0 ? null : Instant.ofEpochMilli(millis));
+    }
+
     /** Returns the states at which a rebuild can begin, the oldest first. */
     List<Start> starts() {
         NavigableMap<Long, Start> all = new TreeMap<>();

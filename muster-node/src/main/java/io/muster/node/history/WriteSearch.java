@@ -10,13 +10,16 @@ import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +30,18 @@ final class WriteSearch {
 
     private static final int PAGE_CHARS = 1 << 20;
 
-    private record Match(CommandId id, History.LoggedWrite write) {}
+    /** How many entries before a page are searched for the first use of its idempotency keys. */
+    private static final int LOOK_BACK = 4 * WINDOW;
+
+    private record Match(CommandId id, History.LoggedWrite write, Envelope.@Nullable Key key) {}
+
+    /** The first use of an idempotency key, and the time until which it makes others repeats. */
+    private record FirstUse(long index, long untilMillis) {}
 
     private final Timeline timeline;
     private final Rewindable code;
     private final History.Search search;
-    private final Map<CommandId, History.LoggedWrite> found = new LinkedHashMap<>();
+    private final Map<CommandId, Match> found = new LinkedHashMap<>();
     private long characters;
 
     WriteSearch(Timeline timeline, Rewindable code, History.Search search) {
@@ -50,24 +59,66 @@ final class WriteSearch {
         while (next >= first && next <= timeline.end && !isFull() && !timeline.allowance.isHalfUsed()) {
             next = up ? ascend(next) : descend(Math.max(first, next - WINDOW + 1), next);
         }
-        Set<Long> voided = new HashSet<>();
-        found.values().stream().mapToLong(History.LoggedWrite::index).min().ifPresent(oldest -> timeline.voidsAfter(
-                        oldest)
-                .values()
-                .forEach(each -> voided.addAll(each.content().indexes())));
-        Comparator<History.LoggedWrite> order = Comparator.comparingLong(History.LoggedWrite::index);
+        List<Match> matches = found.values().stream()
+                .sorted(Comparator.comparingLong(match -> match.write.index()))
+                .toList();
+        List<History.LoggedWrite> writes = matches.isEmpty() ? List.of() : marked(matches);
         return new History.WritePage(
-                found.values().stream()
-                        .sorted(up ? order : order.reversed())
-                        .map(each -> new History.LoggedWrite(
-                                each.index(),
-                                each.time(),
-                                each.method(),
-                                each.calls(),
-                                voided.contains(each.index()),
-                                each.arguments()))
-                        .toList(),
-                next < first || next > timeline.end ? 0 : next);
+                up ? writes : writes.reversed(),
+                next < first || next > timeline.end ? 0 : next,
+                timeline.unbrokenStart());
+    }
+
+    /** Marks the voided writes and the repeats among matches in ascending order. */
+    private List<History.LoggedWrite> marked(List<Match> matches) {
+        long oldest = matches.getFirst().write.index();
+        Set<Long> voided = new HashSet<>();
+        timeline.voidsAfter(oldest).values().forEach(each -> voided.addAll(each.content().indexes()));
+        Map<String, FirstUse> uses = usesBefore(oldest, matches);
+        List<History.LoggedWrite> writes = new ArrayList<>();
+        for (Match match : matches) {
+            History.LoggedWrite each = match.write;
+            writes.add(new History.LoggedWrite(
+                    each.index(),
+                    each.time(),
+                    each.method(),
+                    each.calls(),
+                    voided.contains(each.index()),
+                    each.arguments(),
+                    use(uses, match.key, each.index(), each.time().toEpochMilli())));
+        }
+        return writes;
+    }
+
+    private Map<String, FirstUse> usesBefore(long oldest, List<Match> matches) {
+        Set<String> wanted = matches.stream()
+                .flatMap(match -> Stream.ofNullable(match.key))
+                .map(Envelope.Key::value)
+                .collect(Collectors.toSet());
+        Map<String, FirstUse> uses = new HashMap<>();
+        long from = wanted.isEmpty() ? oldest : Math.max(timeline.firstIndex(), oldest - LOOK_BACK);
+        for (Entry entry = timeline.from(from, oldest - 1);
+                entry != null;
+                entry = timeline.from(entry.index() + 1, oldest - 1)) {
+            Envelope.Key key = entry.kind() == EntryKind.COMMAND ? Envelope.keyOf(entry.payload()) : null;
+            if (key != null && wanted.contains(key.value())) {
+                use(uses, key, entry.index(), RetainedFile.millisOf(entry));
+            }
+        }
+        return uses;
+    }
+
+    /** Records a use of a key, and returns the index of the first use that it repeats, or 0. */
+    private static long use(Map<String, FirstUse> uses, Envelope.@Nullable Key key, long index, long millis) {
+        if (key == null) {
+            return 0;
+        }
+        FirstUse first = uses.get(key.value());
+        if (first != null && millis < first.untilMillis) {
+            return first.index;
+        }
+        uses.put(key.value(), new FirstUse(index, millis + key.windowMillis()));
+        return 0;
     }
 
     private boolean isFull() {
@@ -106,7 +157,7 @@ final class WriteSearch {
 
     /** A write that its node has sent again is logged twice, and has run at the first index. */
     private void add(Match match) {
-        found.merge(match.id, match.write, (one, other) -> one.index() < other.index() ? one : other);
+        found.merge(match.id, match, (one, other) -> one.write.index() < other.write.index() ? one : other);
         characters += match.write.arguments().length();
     }
 
@@ -128,7 +179,9 @@ final class WriteSearch {
                                 calls.getFirst().method(),
                                 calls.size(),
                                 false,
-                                show(calls.getFirst())));
+                                show(calls.getFirst()),
+                                0),
+                        Envelope.keyOf(entry.payload()));
     }
 
     /** Returns the call in a command if it matches. */
@@ -139,6 +192,7 @@ final class WriteSearch {
                             && call.target().equals(search.target())
                             && (search.method().isEmpty() || call.method().equalsIgnoreCase(search.method()))
                             && (search.text().isEmpty() || ArgumentSearch.contains(call.arguments(), search.text()))
+                            && (search.key() == null || ArgumentSearch.hasValue(call.arguments(), search.key()))
                     ? call
                     : null;
         } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError undecodable) {

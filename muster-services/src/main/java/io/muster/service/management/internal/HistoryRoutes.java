@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +34,11 @@ public final class HistoryRoutes {
             String method,
             int calls,
             boolean voided,
-            @Nullable Object arguments) {}
+            @Nullable Object arguments,
+            Optional<Long> repeats) {}
 
     /** A page of writes. Unless {@code next} is 0, the search continues with that index as {@code from}. */
-    public record PastWrites(String group, List<PastWrite> writes, long next) {}
+    public record PastWrites(String group, List<PastWrite> writes, long next, Optional<History.LogStart> logStart) {}
 
     private final Services services;
     private final MusterNode node;
@@ -109,6 +111,7 @@ public final class HistoryRoutes {
                 in.text("bean"),
                 in.text("method"),
                 in.text("text"),
+                in.optional("key").map(HistoryRoutes::key).orElse(null),
                 time(in, "since").orElse(Instant.MIN),
                 time(in, "before").orElse(Instant.MAX),
                 in.flag("oldestFirst"),
@@ -124,9 +127,20 @@ public final class HistoryRoutes {
                                 each.method(),
                                 each.calls(),
                                 each.voided(),
-                                Json.parseExactly(each.arguments())))
+                                Json.parseExactly(each.arguments()),
+                                Optional.of(each.repeats()).filter(index -> index != 0)))
                         .toList(),
-                page.next());
+                page.next(),
+                Optional.of(page.start()));
+    }
+
+    /** Reads a key as a look-up does: as JSON if it is a record, a list or in quotes, and otherwise as a text. */
+    private static Object key(String text) {
+        try {
+            return text.matches("(?s)[\"{\\[].*") ? Objects.requireNonNull(Json.parseExactly(text)) : text;
+        } catch (IllegalArgumentException noJson) {
+            return text;
+        }
     }
 
     private ApiResponse rewind(Arguments in) {
