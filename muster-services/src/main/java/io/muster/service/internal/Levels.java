@@ -89,6 +89,12 @@ public final class Levels {
     /** Shards: the first run of an execution's work, by which a handle tells it from an unrelated start. */
     public static final int FIRST_RUNS = 9;
 
+    /** Locks: the status of a lock tells whether readers hold it. */
+    public static final int LOCK_MODES = 9;
+
+    /** Shards: a step keeps the time of its failed attempt while it waits for the next. */
+    public static final int FAILURE_TIMES = 9;
+
     /** The floor of the shards, of the topics, and of the locks and schedules. */
     public static final int FLOOR = 8;
 

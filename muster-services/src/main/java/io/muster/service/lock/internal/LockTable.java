@@ -375,7 +375,7 @@ public final class LockTable {
 
     private LockStatus status(String name, Line line) {
         List<Holder> holders = line.holding.values().stream().map(this::holder).toList();
-        return new LockStatus(Namespace.plain(name), line.permits(), holders, line.waiting.size());
+        return new LockStatus(Namespace.plain(name), line.permits(), holders, line.waiting.size(), heldShared(line));
     }
 
     private Holder holder(ClaimId id) {

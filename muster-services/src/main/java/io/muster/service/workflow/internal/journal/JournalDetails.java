@@ -140,7 +140,7 @@ final class JournalDetails {
         if (row.fault() != null) {
             failures.add(ValueText.failure(
                     row.attempts(),
-                    Instant.ofEpochMilli(row.time()),
+                    Instant.ofEpochMilli(trace.timeOfFailure(row)),
                     Objects.requireNonNullElse(trace.node(), ""),
                     row.fault()));
         }

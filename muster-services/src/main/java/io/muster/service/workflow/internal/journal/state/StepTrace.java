@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param queued the time that it has waited for permits since {@code started}
  * @param key the key that the step has kept through a retry, or null if it follows from its position and its round
  * @param succeededBefore whether the step has succeeded under that key with other arguments
+ * @param failed the time of day at which the latest attempt has failed, or 0 if it has not or that was not recorded
  */
 public record StepTrace(
         long started,
@@ -26,7 +27,8 @@ public record StepTrace(
         @Added(level = Levels.JOBS_AND_RETRIES) @Nullable Failures earlier,
         @Added(level = Levels.JOBS_AND_RETRIES) long queued,
         @Added(level = Levels.EVICTION) @Nullable String key,
-        @Added(level = Levels.EVICTION) boolean succeededBefore) {
+        @Added(level = Levels.EVICTION) boolean succeededBefore,
+        @Added(level = Levels.FAILURE_TIMES) long failed) {
     private static final int FAILURES_MAX = 9;
 
     record Failures(List<Failure> attempts) {}
@@ -39,8 +41,23 @@ public record StepTrace(
         this(started, node, round, earlier, 0, null, false);
     }
 
+    /** Creates the trace of a step without a failed attempt. */
+    StepTrace(long started, @Nullable String node, int round, @Nullable Failures earlier, long queued, @Nullable String key, boolean succeededBefore) {
+        this(started, node, round, earlier, queued, key, succeededBefore, 0);
+    }
+
+    StepTrace failedAt(long time) {
+        return new StepTrace(started, node, round, earlier, queued, key, succeededBefore, time);
+    }
+
+    /** Returns when the latest attempt has failed. The time of the row is no substitute once the next one is due. */
+    public long timeOfFailure(Slot row) {
+        return failed == 0 ? row.time() : failed;
+    }
+
     StepTrace waited(long millis) {
-        return new StepTrace(started, node, round, earlier, started == 0 ? 0 : queued + millis, key, succeededBefore);
+        long sum = started == 0 ? 0 : queued + millis;
+        return new StepTrace(started, node, round, earlier, sum, key, succeededBefore, failed);
     }
 
     /** Returns the failed attempts before the latest one. */
@@ -55,7 +72,7 @@ public record StepTrace(
         if (previous != null && fault != null) {
             Fault withoutFields = new Fault(fault.type(), fault.message(), fault.stack(), fault.cause(), null);
             kept.add(new Failure(
-                    previous.attempts(), previous.time(), Objects.requireNonNullElse(node, ""), withoutFields));
+                    previous.attempts(), timeOfFailure(previous), Objects.requireNonNullElse(node, ""), withoutFields));
         }
         if (kept.size() > FAILURES_MAX) {
             kept.remove(1);
@@ -72,15 +89,15 @@ public record StepTrace(
     }
 
     StepTrace setBack(long millis) {
-        return new StepTrace(started == 0 ? 0 : started - millis, node, round, earlier, queued, key, succeededBefore);
+        return new StepTrace(started == 0 ? 0 : started - millis, node, round, earlier, queued, key, succeededBefore, failed == 0 ? 0 : failed - millis);
     }
 
     StepTrace resumed() {
-        return new StepTrace(0, node, round, earlier, 0, key, succeededBefore);
+        return new StepTrace(0, node, round, earlier, 0, key, succeededBefore, failed);
     }
 
     StepTrace abridged() {
-        return new StepTrace(started, node, round, null, queued, key, succeededBefore);
+        return new StepTrace(started, node, round, null, queued, key, succeededBefore, failed);
     }
 
     long weight() {
