@@ -15,5 +15,5 @@
   <!-- The application of the runtime suite is test code. -->
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]muster-runtimes[\\/]"/>
   <!-- Constructors of records that leave out the latest components. -->
-  <suppress checks="ParameterNumber" files="(HandshakeInfo|NodeMetadata)\.java"/>
+  <suppress checks="ParameterNumber" files="(HandshakeInfo|NodeMetadata|QueueOperations)\.java"/>
 </suppressions>

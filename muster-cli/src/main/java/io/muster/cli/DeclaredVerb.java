@@ -5,6 +5,7 @@ import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.operations.OperationSender;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -51,8 +52,10 @@ final class DeclaredVerb implements Runnable {
         Object[] values = spec.positionalParameters().stream()
                 .map(each -> each.<Object>getValue())
                 .toArray();
-        cli.output.change(
-                done.formatted(values),
-                () -> cli.client().unwrap(OperationSender.class).run(operation.with(values)));
+        Map<?, ?> answer = cli.output.during(
+                "waiting for the cluster",
+                () -> cli.client().unwrap(OperationSender.class).value(Map.class, operation.with(values)));
+        cli.output.result(
+                answer, Boolean.FALSE.equals(answer.get("changed")) ? "there was nothing to do" : done.formatted(values));
     }
 }

@@ -1,11 +1,13 @@
 package io.muster.cli;
 
+import io.muster.Outcome;
 import io.muster.service.management.ManagementException;
 import io.muster.service.management.WorkflowOperations;
 import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.WorkflowSearch;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -57,16 +59,28 @@ final class WorkflowTarget extends WorkflowFilter {
 
     private void applyToAll(CommonOptions cli, WorkflowSearch.@Nullable Action action, WorkflowSearch search)
             throws InterruptedException {
+        AtomicReference<WorkflowSearch.Progress> known =
+                new AtomicReference<>(new WorkflowSearch.Progress(0, 0, 0, List.of(), search.cursor()));
         Consumer<WorkflowSearch.Progress> report = progress -> {
+            known.set(progress);
             if (!progress.cursor().isEmpty()) {
                 cli.output.note(describe(action, progress) + "; continuing with --after=" + progress.cursor());
             }
         };
         WorkflowOperations operations = cli.client().workflowOperations();
         WorkflowSearch pages = search.withLimit(dryRun ? 1000 : 100);
-        WorkflowSearch.Progress sum = action == null
-                ? operations.deleteAll(pages, all, dryRun, report)
-                : operations.applyToAll(action, pages, all, dryRun, report);
+        WorkflowSearch.Progress sum;
+        try {
+            sum = action == null
+                    ? operations.deleteAll(pages, all, dryRun, report)
+                    : operations.applyToAll(action, pages, all, dryRun, report);
+        } catch (ManagementException e) {
+            if (!dryRun && e.outcome() != Outcome.DEFINITE) {
+                cli.output.note(describe(action, known.get()) + " on the finished pages; up to " + pages.limit()
+                        + " more may have changed");
+            }
+            throw e;
+        }
         cli.output.either(sum, () -> {
             for (String example : sum.examples()) {
                 cli.output.line(example);

@@ -10,7 +10,6 @@ import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -74,12 +73,12 @@ class FailureLifeTest extends WorkFixture {
         WorkflowModule module = node().unwrap(WorkflowModule.class);
         WorkflowSearch calls = WorkflowSearch.ALL.withType("job:call");
 
-        module.deletePage(calls, Optional.empty(), true);
-        module.deletePage(calls.withType("order"), Optional.empty(), false);
-        module.deletePage(calls.withState(WorkflowState.COMPLETED), Optional.empty(), false);
+        module.deletePage(calls, true);
+        module.deletePage(calls.withType("order"), false);
+        module.deletePage(calls.withState(WorkflowState.COMPLETED), false);
         assertEquals(111, count(ProblemKind.FAILURE_DROPPED) + count(ProblemKind.FAILED_WORK));
 
-        assertEquals(0, module.deletePage(calls, Optional.empty(), false).refused());
+        assertEquals(0, module.deletePage(calls, false).progress().refused());
         assertEquals(0, count(ProblemKind.FAILURE_DROPPED) + count(ProblemKind.FAILED_WORK));
         assertTrue(open.find().isPresent());
     }
@@ -92,11 +91,11 @@ class FailureLifeTest extends WorkFixture {
         assertEquals(1, count(ProblemKind.FAILED_WORK));
         WorkflowModule module = node().unwrap(WorkflowModule.class);
 
-        module.deletePage(WorkflowSearch.ALL.withState(WorkflowState.FAILED), Optional.empty(), false);
+        module.deletePage(WorkflowSearch.ALL.withState(WorkflowState.FAILED), false);
         assertEquals(0, count(ProblemKind.FAILED_WORK));
         assertTrue(rejected.find().isPresent());
 
-        module.deletePage(WorkflowSearch.ALL.withType("order"), Optional.empty(), false);
+        module.deletePage(WorkflowSearch.ALL.withType("order"), false);
         assertEquals(0, failed());
     }
 }

@@ -40,6 +40,9 @@ public enum Operation {
             .needs(OPERATOR)),
     MEMBERS_REMOVE(
             change("members/remove", "id!", "Removes a member from all groups.").needs(OPERATOR)),
+    MEMBERS_DRAIN(change("members/drain", "id!", "Like drain, for any member.").needs(OPERATOR)),
+    MEMBERS_RESUME(change("members/resume", "id!", "Gives a drained member its configured shard weight, or 1.")
+            .needs(OPERATOR)),
     LEADERSHIP_TRANSFER(
             change("leadership/transfer", "group to", "Moves a group's leadership to a voter, by default the best.")
                     .needs(OPERATOR)),
@@ -138,7 +141,7 @@ public enum Operation {
     HISTORY(read("history", "", "Shows the earliest moment to which this node can rewind each group.")),
     BEANS_HISTORY(read(
                     "beans/history",
-                    "bean! group method text since before oldestFirst from limit",
+                    "bean! group method text since before oldestFirst from limit key",
                     "Lists the retained writes of a bean or collection, with sensitive values masked.")
             .needs(ADMIN)),
     REWIND(change(
@@ -149,7 +152,7 @@ public enum Operation {
     EVENTS_RECENT(read("events/recent", "after type", "Lists this node's last 1,024 events.")),
     EVENTS(read("events", "after type", "Streams this node's events for a minute; honors Last-Event-ID.")),
     OPENAPI(read("openapi.json", "", "Returns this description.")),
-    LOCKS(read("locks", "after limit", "Lists the held locks, semaphores and elections by name.")),
+    LOCKS(read("locks", "after limit prefix", "Lists the held locks, semaphores and elections by name.")),
     LOCKS_REVOKE(
             change("locks/revoke", "name! fencingToken!", "Ends one hold on a lock, so that its next waiter gets it.")
                     .verb("the hold on %s with token %s has ended")),
@@ -194,6 +197,10 @@ public enum Operation {
             read("workflows/types", "", "Lists this node's workflows, with the types of their inputs and signals.")),
     WORKFLOWS_EXECUTION(read(
             "workflows/execution", "type! key!", "Describes an execution; an administrator also gets its values.")),
+    WORKFLOWS_PARENT(read(
+            "workflows/parent",
+            "type! key! after",
+            "Searches for the parent of a child. Repeat it with the cursor until that is empty.")),
     WORKFLOWS_HISTORY(read(
             "workflows/history",
             "type! key!",
@@ -219,8 +226,9 @@ public enum Operation {
     WORKFLOWS_DELETE(change("workflows/delete", "type! key!", "Deletes a closed execution, so that its key is free.")),
     WORKFLOWS_APPLY(change(
             "workflows/apply",
-            "action! dryRun all cause " + Declaration.FILTER + " withoutJobs",
-            "Retries, cancels, terminates or deletes the executions on one page of a search.")),
+            "action! dryRun all cause " + Declaration.FILTER + " withoutJobs targets",
+            "Retries, cancels, terminates or deletes the executions on one page of a search, or those targets of a"
+                    + " dry run that still match.")),
     WORKFLOWS_START(change(
             "workflows/start",
             "type! key! " + Declaration.START + " signal value valueType idempotencyKey",

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP response.
@@ -44,13 +45,18 @@ public record ApiResponse(int status, Map<String, String> headers, Body body) {
                 body);
     }
 
-    static ApiResponse json(int status, Object value) {
+    static ApiResponse json(int status, @Nullable Object value) {
         byte[] bytes = Json.write(value).getBytes(StandardCharsets.UTF_8);
         return of(status, "application/json", out -> out.write(bytes));
     }
 
     static ApiResponse error(int status, String code, Outcome outcome, String message) {
-        ApiResponse response = json(status, new Failure(code, outcome, message));
+        return error(status, new Failure(code, outcome, message));
+    }
+
+    /** Returns an error whose body has at least the members of a {@link Failure}. */
+    static ApiResponse error(int status, @Nullable Object body) {
+        ApiResponse response = json(status, body);
         return switch (status) {
             case 401 -> response.with("WWW-Authenticate", "Bearer realm=\"muster\"");
             case 429, 503 -> response.with("Retry-After", "1");

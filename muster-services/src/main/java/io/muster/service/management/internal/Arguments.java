@@ -29,7 +29,7 @@ final class Arguments {
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
     /** The parameters that hold JSON. They are kept out of the audit trail, which the monitor role can read. */
-    private static final Set<String> JSON = Set.of("input", "value", "lines");
+    private static final Set<String> JSON = Set.of("input", "value", "lines", "targets");
 
     private static final String ATTRIBUTE = "attribute";
 
@@ -40,12 +40,20 @@ final class Arguments {
     /** What a route adds to the audit log, but not to the event that the monitor role can read. */
     final Map<String, Object> details = new TreeMap<>();
 
+    /** What a route that fails halfway has done. It is added to the body of the error. */
+    final Map<String, Object> partial = new TreeMap<>();
+
     final ApiRequest request;
     final Access.Caller caller;
+    final Disclosure disclosure;
+
+    /** Where a list continues whose page is short although more may follow; otherwise empty. */
+    String continuation = "";
 
     Arguments(ApiRequest request, Access.Caller caller) {
         this.request = request;
         this.caller = caller;
+        this.disclosure = Disclosure.to(caller);
     }
 
     void read(Declaration route) {
@@ -55,11 +63,11 @@ final class Arguments {
                 put(route, unescape(parts[0]), parts.length == 1 ? "" : unescape(parts[1]));
             }
         }
-        body(route.takes("value") || route.takes("input") ? VALUES_MAX : BODY_MAX)
+        body(JSON.stream().anyMatch(route::takes) ? VALUES_MAX : BODY_MAX)
                 .forEach((name, value) -> putMember(route, String.valueOf(name), value));
         for (String name : route.required()) {
             if (text(name).isEmpty() && json(name).isEmpty()) {
-                throw new Rejection(400, "the parameter '" + name + "' is missing: add it to the query");
+                throw new Rejection(400, "the parameter '" + name + "' is missing: give it a value");
             }
         }
     }

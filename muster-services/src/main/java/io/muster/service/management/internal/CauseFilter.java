@@ -72,7 +72,10 @@ record CauseFilter(String cause) {
                     .filter(letter -> accepts(failure.apply(letter)))
                     .limit(limit - found.size())
                     .forEach(found::add);
-            if (found.size() == limit || page.size() < (pages == 0 ? limit : LETTER_PAGE) || pages == LETTER_PAGES) {
+            if (found.size() == limit || page.size() < (pages == 0 ? limit : LETTER_PAGE)) {
+                return found;
+            } else if (pages == LETTER_PAGES) {
+                in.continuation = id.apply(page.getLast());
                 return found;
             }
             page = list.apply(id.apply(page.getLast()), LETTER_PAGE);

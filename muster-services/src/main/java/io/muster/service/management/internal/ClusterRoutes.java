@@ -10,12 +10,13 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.backup.internal.BackupDownload;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.operations.Declaration;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.management.NodeInfo;
 import io.muster.service.management.NodeLoad;
 import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
-import io.muster.service.sharding.Sharding;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,21 +32,22 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes for members, leaders, shards, snapshots and backups. */
 final class ClusterRoutes {
-    private static final Duration PAUSE = Duration.ofMillis(50);
 
     private final Services services;
     private final MusterNode node;
     private final Instant started;
+    private final Drains drains;
     private final AtomicBoolean backingUp = new AtomicBoolean();
 
     ClusterRoutes(Services services, Instant started) {
         this.services = services;
         this.node = services.node();
         this.started = started;
+        this.drains = new Drains(services);
     }
 
     List<Route> routes() {
-        PeerViews peers = new PeerViews(node);
+        PeerViews peers = new PeerViews(services);
         return Stream.of(
                         clusterRoutes(peers),
                         nodeRoutes(),
@@ -80,6 +82,8 @@ final class ClusterRoutes {
                 Route.change(Operation.MEMBERS_PROMOTE, in -> change(in, MemberChange.Kind.PROMOTE)),
                 Route.change(Operation.MEMBERS_DEMOTE, in -> change(in, MemberChange.Kind.DEMOTE)),
                 Route.change(Operation.MEMBERS_REMOVE, in -> change(in, MemberChange.Kind.REMOVE)),
+                Route.change(Operation.MEMBERS_DRAIN, in -> drains.ask(in.text("id"), true, in.timeout())),
+                Route.change(Operation.MEMBERS_RESUME, in -> drains.ask(in.text("id"), false, in.timeout())),
                 Route.change(Operation.LEADERSHIP_TRANSFER, this::transfer));
     }
 
@@ -134,7 +138,22 @@ final class ClusterRoutes {
                 groups);
         Map<String, @Nullable Object> fields = Json.fields(info);
         fields.put("failuresTolerated", info.failuresTolerated());
+        fields.put("role", in.caller.level().name().toLowerCase(Locale.ROOT));
+        fields.put("changes", changes(in.caller));
+        fields.put("keyWindowMillis", node.config().sessions().idempotencyWindow().toMillis());
         return fields;
+    }
+
+    /** Returns the paths of the changes that a caller may make on this node. */
+    private List<String> changes(Access.Caller caller) {
+        boolean writes = node.config().get(ServiceKeys.MANAGEMENT_ALLOW_WRITES);
+        return Stream.of(Operation.values())
+                .filter(each -> writes || !WriteRoutes.GUARDED.contains(each))
+                .map(Operation::declaration)
+                .filter(each -> each.method().equals("POST")
+                        && caller.level().compareTo(Access.needed(each.method(), each.path())) >= 0)
+                .map(Declaration::path)
+                .toList();
     }
 
     static List<ClusterStatus> groups(MusterNode node) {
@@ -234,37 +253,6 @@ final class ClusterRoutes {
 
     private void drain(Arguments in) {
         checkTarget(in);
-        long deadline = node.host().nanoTime() + in.timeout().toNanos();
-        Optional<Sharding> shards = services.runsShards() ? Optional.of(services.sharding()) : Optional.empty();
-        int weight = shards.map(Sharding::weight).orElse(0);
-        try {
-            if (shards.isPresent()) {
-                handOver(shards.get(), deadline - in.timeout().toNanos() / 2);
-            }
-            for (String group : node.groups()) {
-                if (node.glance(group).inLeaderRole()) {
-                    node.administration().stepDown(group, left(deadline));
-                }
-            }
-        } catch (RuntimeException e) {
-            shards.ifPresent(sharding -> sharding.setWeight(weight));
-            throw e;
-        }
-    }
-
-    /**
-     * Sets the weight to 0, and waits for the balancer to move this node's shards. Unlike a plain step-down, the
-     * balancer first lets a shard's work finish.
-     */
-    private void handOver(Sharding shards, long deadline) {
-        shards.setWeight(0);
-        try {
-            while (deadline - node.host().nanoTime() > 0
-                    && shards.status().stream().anyMatch(shard -> shard.leader().equals(Optional.of(node.id())))) {
-                node.host().sleep(PAUSE);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        drains.drain(in.timeout());
     }
 }

@@ -96,7 +96,7 @@ final class EventLog {
         return event -> event.type().equals(ManagementEvent.GAP) || filter.accepts(event.type(), event.fields());
     }
 
-    ApiResponse stream(String id, Predicate<ManagementEvent> filter) {
+    ApiResponse stream(String id, Predicate<ManagementEvent> filter, Disclosure disclosure) {
         after(id);
         if (streams.get() >= STREAMS_MAX) {
             throw new Rejection(
@@ -105,7 +105,7 @@ final class EventLog {
         return ApiResponse.of(200, "text/event-stream", out -> {
                     try {
                         if (streams.incrementAndGet() <= STREAMS_MAX) {
-                            write(id, filter, out);
+                            write(id, filter, disclosure, out);
                         }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
@@ -116,7 +116,7 @@ final class EventLog {
                 .with("X-Accel-Buffering", "no");
     }
 
-    private void write(String id, Predicate<ManagementEvent> filter, OutputStream out)
+    private void write(String id, Predicate<ManagementEvent> filter, Disclosure disclosure, OutputStream out)
             throws IOException, InterruptedException {
         // Jersey ignores a flush until its first buffer of 8 KiB is full.
         StringBuilder text = new StringBuilder(":" + " ".repeat(8192) + "\nretry: 1000\n\n");
@@ -130,7 +130,7 @@ final class EventLog {
                 // reconnects.
                 text.append("id: ")
                         .append(last)
-                        .append(filter.test(event) ? "\ndata: " + Json.write(event) : "")
+                        .append(filter.test(event) ? "\ndata: " + Json.write(disclosure.of(event)) : "")
                         .append("\n\n");
             }
             out.write(text.toString().getBytes(StandardCharsets.UTF_8));

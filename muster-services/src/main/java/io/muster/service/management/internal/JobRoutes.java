@@ -68,9 +68,8 @@ record JobRoutes(Supplier<Services> services) {
     }
 
     private JobOperations.JobPage search(Arguments in) {
-        WorkflowViews views = new WorkflowViews(in.caller);
         String text = in.text("text").strip().toLowerCase(Locale.ROOT);
-        if (!text.isEmpty() && !views.showsValues()) {
+        if (!text.isEmpty() && !in.disclosure.showsValues()) {
             throw new Rejection(
                     403, "only an administrator may search the arguments of jobs: filter by type, state or key");
         }
@@ -85,7 +84,7 @@ record JobRoutes(Supplier<Services> services) {
                                 && (text.isEmpty() || contains(job.argument(), text)));
         return new JobOperations.JobPage(
                 page.entries().stream()
-                        .map(job -> summary(job, views, module.jobs()))
+                        .map(job -> summary(job, in.disclosure, module.jobs()))
                         .toList(),
                 page.cursor());
     }
@@ -98,9 +97,9 @@ record JobRoutes(Supplier<Services> services) {
                 || shown.contains(quoted.substring(1, quoted.length() - 1));
     }
 
-    private static JobOperations.JobSummary summary(JobList.Entry job, WorkflowViews views, JobClient jobs) {
-        WorkflowInfo info = views.info(job.info());
-        String argument = views.showsValues() ? job.argument() : "";
+    private static JobOperations.JobSummary summary(JobList.Entry job, Disclosure disclosure, JobClient jobs) {
+        WorkflowInfo info = job.info();
+        String argument = disclosure.showsValues() ? job.argument() : "";
         Optional<Instant> nextTry =
                 Optional.of(job.row().nextTry()).filter(time -> time != 0).map(Instant::ofEpochMilli);
         return new JobOperations.JobSummary(

@@ -23,6 +23,8 @@ import io.muster.status.HttpStatus;
 import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,6 +45,11 @@ public final class ManagementApi {
     private static final Set<String> SCRIPTS = Set.of(
             "app.js",
             "common.js",
+            "changes.js",
+            "filter.js",
+            "freshness.js",
+            "members.js",
+            "locks.js",
             "workflows.js",
             "execution.js",
             "send.js",
@@ -124,9 +131,7 @@ public final class ManagementApi {
             all.addAll(new ClusterRoutes(services, started).routes());
             ProblemMonitor problems = services.unwrap(ProblemMonitor.class);
             problems.add(access);
-            all.add(Route.list(Operation.PROBLEMS, Problem.class, in -> problems.view().problems().stream()
-                    .map(problem -> in.caller.level() == Access.Level.ADMIN ? problem : problem.withoutExample())
-                    .toList()));
+            all.add(Route.list(Operation.PROBLEMS, Problem.class, in -> problems.view().problems()));
         }
         all.add(Route.list(Operation.CONFIG, Setting.class, in -> settings));
         all.add(Route.list(Operation.EVENTS_RECENT, ManagementEvent.class, in -> log.after(in.text("after")).stream()
@@ -134,7 +139,7 @@ public final class ManagementApi {
                 .toList()));
         all.add(Route.of(Operation.EVENTS, String.class, in -> {
             String resumed = in.request.header("Last-Event-ID");
-            return log.stream(resumed.isEmpty() ? in.text("after") : resumed, EventLog.filter(in.text("type")));
+            return log.stream(resumed.isEmpty() ? in.text("after") : resumed, EventLog.filter(in.text("type")), in.disclosure);
         }));
         all.add(Route.of(Operation.OPENAPI, Map.class, in -> OpenApi.describe(all)));
     }
@@ -232,7 +237,10 @@ public final class ManagementApi {
             Route route = route(request);
             arguments.read(route.declared());
             Object value = route.action().apply(arguments);
-            response = value instanceof ApiResponse raw ? raw : ApiResponse.json(200, value);
+            response = value instanceof ApiResponse raw ? raw : ApiResponse.json(200, arguments.disclosure.of(value));
+            if (!arguments.continuation.isEmpty()) {
+                response = response.with("Muster-After", URLEncoder.encode(arguments.continuation, StandardCharsets.UTF_8).replace("+", "%20"));
+            }
             response = change ? response : markMinority(response);
         } catch (RuntimeException e) {
             ApiResponse.Failure failure = failure(e);
@@ -242,7 +250,10 @@ public final class ManagementApi {
                     : e instanceof MusterException known
                             ? HttpStatus.of(known)
                             : e instanceof IllegalArgumentException ? 400 : 500;
-            response = ApiResponse.error(status, failure.code(), failure.outcome(), failure.message());
+            Map<String, @Nullable Object> body = Json.fields(failure);
+            body.putAll(arguments.partial);
+            arguments.details.putAll(arguments.partial);
+            response = ApiResponse.error(status, arguments.disclosure.of(body));
         }
         if (privileged || (!admitted && !request.header("Authorization").isEmpty())) {
             audit(arguments, admitted, response.status(), result);

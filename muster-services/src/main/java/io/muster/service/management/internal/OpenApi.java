@@ -27,6 +27,7 @@ final class OpenApi {
             Map.entry("input", "JSON text in the query, or any value as a member of the body."),
             Map.entry("value", "JSON text in the query, or any value as a member of the body."),
             Map.entry("lines", "Instead of input, an object of up to 10,000 inputs by line number."),
+            Map.entry("targets", "A JSON array of up to 1,000 targets of a dry run, the oldest first."),
             Map.entry("unmasked", "Includes sensitive values; needs muster.management.allow-unmasked."),
             Map.entry("deadline", "A time such as 2026-01-31T12:00:00Z, or a duration after the delay."),
             Map.entry("after", "Where the previous page or stream ended."),
@@ -155,8 +156,11 @@ final class OpenApi {
                                 : schema);
             }
             if (raw == NodeInfo.class) {
-                // The route adds this property to the response. It is a method of NodeInfo, not a record component.
+                // The route adds these properties to the response. They are no record components.
                 properties.put("failuresTolerated", schema(int.class));
+                properties.put("role", schema(String.class));
+                properties.put("changes", object("type", "array", "items", schema(String.class)));
+                properties.put("keyWindowMillis", schema(long.class));
             }
             schemas.put(raw.getSimpleName(), object("type", "object", "properties", properties));
             return object("$ref", "#/components/schemas/" + raw.getSimpleName());

@@ -5,6 +5,7 @@ import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.json.Json;
+import io.muster.service.Services;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.management.NodeLoad;
 import java.nio.charset.StandardCharsets;
@@ -30,14 +31,15 @@ final class PeerViews {
     public record Releases(List<Administration.ReleaseStatus> groups) {}
 
     /** Creates the views, and starts to answer the corresponding requests of other members. */
-    PeerViews(MusterNode node) {
-        this.node = node;
-        serve(STATUS, node::glance);
-        serve(LOAD, unused -> load(node));
-        serve(RELEASES, unused -> new Releases(ReleaseRoutes.local(node)));
+    PeerViews(Services services) {
+        this.node = services.node();
+        serve(node, STATUS, node::glance);
+        serve(node, LOAD, unused -> load(services));
+        serve(node, RELEASES, unused -> new Releases(ReleaseRoutes.local(node)));
     }
 
-    private void serve(String topic, Function<String, Record> answer) {
+    /** Answers the requests of other members with JSON. */
+    static void serve(MusterNode node, String topic, Function<String, Object> answer) {
         try {
             node.requests().serve(topic, body -> {
                 CompletableFuture<byte[]> reply = new CompletableFuture<>();
@@ -51,13 +53,15 @@ final class PeerViews {
         }
     }
 
-    private static NodeLoad load(MusterNode node) {
+    private static NodeLoad load(Services services) {
+        MusterNode node = services.node();
         Map<String, Long> metrics = node.metrics();
         return new NodeLoad(
                 node.id(),
                 metrics.getOrDefault("muster_raft_proposals_total{outcome=\"applied\"}", 0L),
                 metrics.getOrDefault("muster_commit_latency_microseconds_count", 0L),
-                metrics.getOrDefault("muster_commit_latency_microseconds_sum", 0L));
+                metrics.getOrDefault("muster_commit_latency_microseconds_sum", 0L),
+                services.runsShards() ? Optional.of((long) services.sharding().weight()) : Optional.empty());
     }
 
     /**

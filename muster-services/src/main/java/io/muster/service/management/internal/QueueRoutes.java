@@ -10,10 +10,13 @@ import io.muster.service.queue.QueueLimits;
 import io.muster.service.queue.QueueStatus;
 import io.muster.service.queue.Queues;
 import io.muster.service.queue.Rate;
+import io.muster.service.queue.internal.QueueConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +34,32 @@ record QueueRoutes(Supplier<Services> services) {
                         QueueOperations.QueueInfo.class,
                         in -> shown(queues().status(in.text("name")))),
                 Route.of(Operation.QUEUES_LIMITS, QueueOperations.QueueInfo.class, this::changeLimits),
-                Route.change(Operation.QUEUES_RESET, in -> queues().resetLimits(in.text("name"))),
-                Route.change(Operation.QUEUES_PAUSE, in -> queues().pause(in.text("name"))),
-                Route.change(Operation.QUEUES_RESUME, in -> queues().resume(in.text("name"))),
-                Route.change(Operation.QUEUES_DELETE, in -> queues().delete(in.text("name"))));
+                change(Operation.QUEUES_RESET, QueueStatus::overridden, Queues::resetLimits),
+                change(Operation.QUEUES_PAUSE, queue -> !queue.paused(), Queues::pause),
+                change(Operation.QUEUES_RESUME, QueueStatus::paused, Queues::resume),
+                Route.change(Operation.QUEUES_DELETE, in -> delete(in.text("name"))));
+    }
+
+    private Route change(Operation operation, Predicate<QueueStatus> needed, BiConsumer<Queues, String> action) {
+        return Route.changeIfNeeded(operation, in -> {
+            QueueStatus before = queues().status(in.text("name"));
+            action.accept(queues(), before.name());
+            return needed.test(before);
+        });
+    }
+
+    private void delete(String name) {
+        if (isConfigured(name)) {
+            throw new Rejection(
+                    409,
+                    "the queue '" + name + "' is configured, so it would return at once: first remove the keys"
+                            + " muster.queue." + name + ".* from all nodes");
+        }
+        queues().delete(name);
+    }
+
+    private boolean isConfigured(String name) {
+        return QueueConfig.declares(services.get().node().config(), name);
     }
 
     private Queues queues() {
@@ -100,6 +125,7 @@ record QueueRoutes(Supplier<Services> services) {
                 Objects.toString(limits.rate(), ""),
                 limits.keyConcurrency(),
                 Objects.toString(limits.keyRate(), ""),
-                limits.capacity());
+                limits.capacity(),
+                isConfigured(queue.name()));
     }
 }

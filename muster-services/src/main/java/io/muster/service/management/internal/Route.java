@@ -4,8 +4,10 @@ import io.muster.service.internal.operations.Declaration;
 import io.muster.service.internal.operations.Operation;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * An operation with the code that a node runs for it.
@@ -27,5 +29,10 @@ record Route(Declaration declared, Class<?> result, boolean many, Function<Argum
             action.accept(arguments);
             return Map.of("done", true);
         });
+    }
+
+    /** Returns a change that may find nothing to do. The action returns whether there was something. */
+    static Route changeIfNeeded(Operation operation, Predicate<Arguments> action) {
+        return of(operation, Map.class, arguments -> new TreeMap<>(Map.of("done", true, "changed", action.test(arguments))));
     }
 }

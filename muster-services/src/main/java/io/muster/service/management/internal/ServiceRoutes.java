@@ -13,6 +13,7 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.problems.ClockProblems;
 import io.muster.service.lock.LockStatus;
+import io.muster.service.lock.Locks;
 import io.muster.service.lock.internal.LockService;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.RunRecord;
@@ -21,7 +22,6 @@ import io.muster.service.schedule.TaskStatus;
 import io.muster.service.topic.ChannelStatus;
 import io.muster.service.topic.TopicStatus;
 import io.muster.service.topic.Topics;
-import io.muster.status.Redaction;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -73,9 +73,7 @@ record ServiceRoutes(Services services) {
 
     private List<Route> tasks() {
         return List.of(
-                Route.list(Operation.LOCKS, LockStatus.class, in -> with(Service.LOCKS)
-                        .locks()
-                        .list(in.text("after"), in.number("limit", 100))),
+                Route.list(Operation.LOCKS, LockStatus.class, this::locks),
                 Route.change(Operation.LOCKS_REVOKE, this::revoke),
                 Route.list(Operation.SINGLETONS, LockStatus.class, in -> with(Service.LOCKS)
                         .singletons()
@@ -90,10 +88,35 @@ record ServiceRoutes(Services services) {
                         .list()),
                 Route.list(Operation.SCHEDULES_RECORDS, RunRecord.class, in -> schedules()
                         .records(in.text("name"))),
-                Route.change(Operation.SCHEDULES_PAUSE, in -> schedules().pause(in.text("name"))),
-                Route.change(Operation.SCHEDULES_RESUME, in -> schedules().resume(in.text("name"))),
+                Route.changeIfNeeded(Operation.SCHEDULES_PAUSE, in -> setPaused(in.text("name"), true)),
+                Route.changeIfNeeded(Operation.SCHEDULES_RESUME, in -> setPaused(in.text("name"), false)),
                 Route.change(Operation.SCHEDULES_DELETE, in -> schedules().delete(in.text("name"))),
                 Route.change(Operation.SCHEDULES_TRIGGER, in -> schedules().trigger(in.text("name"))));
+    }
+
+    private boolean setPaused(String name, boolean paused) {
+        boolean already =
+                schedules().list().stream().anyMatch(each -> each.name().equals(name) && each.paused() == paused);
+        if (paused) {
+            schedules().pause(name);
+        } else {
+            schedules().resume(name);
+        }
+        return !already;
+    }
+
+    private List<LockStatus> locks(Arguments in) {
+        Locks locks = with(Service.LOCKS).locks();
+        String prefix = in.text("prefix");
+        int limit = in.number("limit", 100);
+        // A page begins after a name, so the lock whose name is the prefix needs a read of its own.
+        boolean first = prefix.compareTo(in.text("after")) > 0;
+        return Stream.concat(
+                        first ? locks.status(prefix).stream() : Stream.empty(),
+                        locks.list(first ? prefix : in.text("after"), limit).stream())
+                .filter(lock -> lock.name().startsWith(prefix))
+                .limit(limit)
+                .toList();
     }
 
     private void revoke(Arguments in) {
@@ -138,7 +161,7 @@ record ServiceRoutes(Services services) {
     }
 
     private List<StoredMessage> messages(Arguments in) {
-        List<StoredMessage> found = MessageSecrets.withheld(
+        return MessageSecrets.withheld(
                 entities(),
                 CauseFilter.of(in)
                         .letters(
@@ -146,22 +169,6 @@ record ServiceRoutes(Services services) {
                                 (after, limit) -> entities().messages(state(in), after, limit),
                                 StoredMessage::messageId,
                                 StoredMessage::failure));
-        return in.caller.level() == Access.Level.ADMIN
-                ? found
-                : found.stream().map(ServiceRoutes::withoutValues).toList();
-    }
-
-    private static StoredMessage withoutValues(StoredMessage message) {
-        return new StoredMessage(
-                message.messageId(),
-                message.type(),
-                message.entityId(),
-                message.method(),
-                "",
-                message.state(),
-                message.since(),
-                message.deliveries(),
-                Redaction.withoutValues(message.failure()));
     }
 
     private List<Route> entityStates() {

@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -32,13 +34,23 @@ record StoredScheduleRoutes(Supplier<Services> services) {
                 Route.of(Operation.STORED_SCHEDULES_STATUS, StoredScheduleStatus.class, this::find),
                 Route.of(Operation.STORED_SCHEDULES_PUT, StoredScheduleOperations.Stored.class, this::put),
                 Route.change(Operation.STORED_SCHEDULES_RESCHEDULE, this::reschedule),
-                Route.change(Operation.STORED_SCHEDULES_PAUSE, in -> schedules().pause(in.text("name"))),
-                Route.change(
-                        Operation.STORED_SCHEDULES_RESUME, in -> schedules().resume(in.text("name"))),
+                change(Operation.STORED_SCHEDULES_PAUSE, status -> !status.paused(), StoredSchedules::pause),
+                change(Operation.STORED_SCHEDULES_RESUME, StoredScheduleStatus::paused, StoredSchedules::resume),
                 Route.change(Operation.STORED_SCHEDULES_BACKFILL, this::backfill),
-                Route.change(Operation.STORED_SCHEDULES_CANCEL_BACKFILL, in -> schedules()
-                        .cancelBackfill(in.text("name"))),
+                change(
+                        Operation.STORED_SCHEDULES_CANCEL_BACKFILL,
+                        status -> status.backfillUntil().isPresent(),
+                        StoredSchedules::cancelBackfill),
                 Route.change(Operation.STORED_SCHEDULES_DELETE, this::delete));
+    }
+
+    private Route change(
+            Operation operation, Predicate<StoredScheduleStatus> needed, BiConsumer<StoredSchedules, String> action) {
+        return Route.changeIfNeeded(operation, in -> {
+            StoredScheduleStatus before = find(in);
+            action.accept(schedules(), before.name());
+            return needed.test(before);
+        });
     }
 
     private StoredSchedules schedules() {

@@ -5,7 +5,6 @@ import io.muster.codes.ServiceCodes;
 import io.muster.service.Services;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.job.Jobs;
-import io.muster.service.work.internal.WorkflowModule;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RequestRefusedException;
 import io.muster.service.workflow.RetryStep;
@@ -18,30 +17,26 @@ import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
+import io.muster.service.workflow.internal.BulkActions;
 import io.muster.service.workflow.internal.JsonCalls;
 import io.muster.service.workflow.internal.SearchPages;
 import io.muster.service.workflow.internal.WorkflowClient;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The routes below {@code workflows}. */
 record WorkflowRoutes(Supplier<Services> services) {
 
-    /** The values of the parameter {@code action}. */
-    private enum Bulk {
-        RETRY,
-        CANCEL,
-        TERMINATE,
-        DELETE
-    }
+    /** How much the clock of a parent's shard may be ahead of that of its child. */
+    private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
 
     List<Route> routes() {
         return Stream.of(lists(), reads(), repairs(), messages())
@@ -51,11 +46,11 @@ record WorkflowRoutes(Supplier<Services> services) {
 
     private List<Route> lists() {
         return List.of(
-                Route.of(
-                        Operation.WORKFLOWS,
-                        WorkflowPage.class,
-                        in -> shown(in, workflows().list(query(in)))),
-                Route.of(Operation.WORKFLOWS_SEARCH, WorkflowPage.class, in -> shown(in, found(in))),
+                Route.of(Operation.WORKFLOWS, WorkflowViews.Page.class, in -> views(in)
+                        .page(workflows().list(query(in)))),
+                Route.of(Operation.WORKFLOWS_SEARCH, WorkflowViews.Page.class, in -> views(in)
+                        .page(CauseFilter.of(in).search(services.get(), source(workflows(), in), search(in)))),
+                Route.of(Operation.WORKFLOWS_PARENT, WorkflowViews.Page.class, this::parent),
                 Route.list(Operation.WORKFLOWS_COUNTS, WorkflowSearch.Count.class, in -> workflows()
                         .counts()),
                 Route.list(Operation.WORKFLOWS_TYPES, JsonCalls.Signature.class, in -> json().signatures()));
@@ -64,11 +59,11 @@ record WorkflowRoutes(Supplier<Services> services) {
     private List<Route> reads() {
         return List.of(
                 Route.of(
-                        Operation.WORKFLOWS_EXECUTION, WorkflowViews.Execution.class, in -> new WorkflowViews(in.caller)
+                        Operation.WORKFLOWS_EXECUTION, WorkflowViews.Execution.class, in -> views(in)
                                 .execution(details(in))),
                 Route.list(Operation.WORKFLOWS_HISTORY, WorkflowViews.Step.class, this::history),
                 Route.list(Operation.WORKFLOWS_RETRY_PREVIEW, RetryStep.class, this::previewRetry),
-                Route.of(Operation.WORKFLOWS_PUBLISHED, Map.class, in -> new WorkflowViews(in.caller)
+                Route.of(Operation.WORKFLOWS_PUBLISHED, Map.class, in -> views(in)
                         .execution(execution(in).details())
                         .published()),
                 Route.of(Operation.WORKFLOWS_EXPORT, byte[].class, in -> {
@@ -79,14 +74,14 @@ record WorkflowRoutes(Supplier<Services> services) {
 
     private List<Route> repairs() {
         return List.of(
-                Route.change(Operation.WORKFLOWS_CANCEL, in -> execution(in).cancel()),
+                Route.changeIfNeeded(Operation.WORKFLOWS_CANCEL, this::cancel),
                 Route.change(Operation.WORKFLOWS_TERMINATE, in -> execution(in)
                         .terminate(in.optional("reason").orElse("terminated by " + in.caller.name()))),
-                Route.change(Operation.WORKFLOWS_RESUME, in -> execution(in).resume()),
+                Route.changeIfNeeded(Operation.WORKFLOWS_RESUME, this::resume),
                 Route.change(Operation.WORKFLOWS_RETRY, this::retry),
                 Route.change(Operation.WORKFLOWS_RESTART, in -> execution(in).restart()),
                 Route.change(Operation.WORKFLOWS_DELETE, in -> execution(in).delete()),
-                Route.of(Operation.WORKFLOWS_APPLY, WorkflowSearch.Progress.class, this::apply));
+                new BulkRoute(services).route());
     }
 
     private List<Route> messages() {
@@ -97,14 +92,14 @@ record WorkflowRoutes(Supplier<Services> services) {
                 Route.of(Operation.WORKFLOWS_REQUEST, WorkflowViews.Answer.class, this::request));
     }
 
-    private WorkflowPage found(Arguments in) {
-        Function<WorkflowSearch, WorkflowPage> source = in.flag("withoutJobs") ? withoutJobs() : workflows()::search;
-        return CauseFilter.of(in).search(services.get(), source, search(in));
+    /** Returns the search for pages that the flag {@code withoutJobs} selects. */
+    static Function<WorkflowSearch, WorkflowPage> source(Workflows workflows, Arguments in) {
+        return in.flag("withoutJobs") ? withoutJobs(workflows) : workflows::search;
     }
 
     /** Searches each type of workflow by itself, because a scan might have to pass millions of jobs. */
-    private Function<WorkflowSearch, WorkflowPage> withoutJobs() {
-        List<String> types = workflows().counts().stream()
+    private static Function<WorkflowSearch, WorkflowPage> withoutJobs(Workflows workflows) {
+        List<String> types = workflows.counts().stream()
                 .map(WorkflowSearch.Count::type)
                 .filter(type -> !type.startsWith(Jobs.PREFIX))
                 .distinct()
@@ -112,7 +107,7 @@ record WorkflowRoutes(Supplier<Services> services) {
         return search -> {
             List<WorkflowPage> pages = types.stream()
                     .filter(type -> search.type() == null || type.equals(search.type()))
-                    .map(type -> workflows().search(search.withType(type)))
+                    .map(type -> workflows.search(search.withType(type)))
                     .toList();
             return SearchPages.first(
                     pages.stream().flatMap(page -> page.executions().stream()),
@@ -121,9 +116,8 @@ record WorkflowRoutes(Supplier<Services> services) {
         };
     }
 
-    private static WorkflowPage shown(Arguments in, WorkflowPage page) {
-        WorkflowViews views = new WorkflowViews(in.caller);
-        return new WorkflowPage(page.executions().stream().map(views::info).toList(), page.cursor());
+    private WorkflowViews views(Arguments in) {
+        return new WorkflowViews(in.disclosure, ((WorkflowClient) workflows())::hasJournal);
     }
 
     private static WorkflowQuery query(Arguments in) {
@@ -155,7 +149,7 @@ record WorkflowRoutes(Supplier<Services> services) {
             // Call history() only for its exception: it throws if the steps are missing because they were evicted.
             var unused = execution(in).history();
         }
-        return steps.stream().map(new WorkflowViews(in.caller)::step).toList();
+        return steps.stream().map(views(in)::step).toList();
     }
 
     private WorkflowDetails details(Arguments in) {
@@ -204,34 +198,39 @@ record WorkflowRoutes(Supplier<Services> services) {
         }
     }
 
-    private WorkflowSearch.Progress apply(Arguments in) {
-        Bulk action = in.choice("action", Bulk.class).orElseThrow();
-        WorkflowSearch search = search(in);
-        CauseFilter cause = CauseFilter.of(in);
-        boolean unfiltered =
-                cause.cause().isEmpty() && search.withCursor("").withLimit(100).equals(WorkflowSearch.ALL);
-        // Unlike with other flags, an empty value does not count as true.
-        boolean all = in.flag("all") && !in.text("all").isEmpty();
-        if (unfiltered && !all) {
-            throw new ServiceException(
-                    ServiceCodes.FILTER_MISSING,
-                    ServiceException.Reason.INVALID,
-                    "the filter is empty, so the action would apply to every execution: give a type, a state, an"
-                            + " attribute or a time, or confirm with all=true (--all)");
+    /** A repeated cancellation ends a cleanup in the code, but has no effect once the compensations run. */
+    private boolean cancel(Arguments in) {
+        Optional<WorkflowInfo> before = execution(in).find();
+        before.ifPresent(BulkActions::requireCancellable);
+        boolean compensates = before.filter(info -> !BulkActions.applies(WorkflowSearch.Action.CANCEL, info))
+                        .filter(info -> !info.state().closed())
+                        .isPresent()
+                && WorkflowViews.compensates(details(in));
+        execution(in).cancel();
+        return !compensates;
+    }
+
+    private boolean resume(Arguments in) {
+        boolean parked = execution(in).describe().state() == WorkflowState.PARKED;
+        execution(in).resume();
+        return parked;
+    }
+
+    /** Searches for the execution whose run id begins the key of a child. Both engines form the key in that way. */
+    private WorkflowViews.Page parent(Arguments in) {
+        WorkflowInfo child = execution(in).describe();
+        if (!BulkActions.isChild(child)) {
+            return new WorkflowViews.Page(List.of(), "");
         }
-        boolean withoutJobs = in.flag("withoutJobs");
-        Predicate<WorkflowInfo> only =
-                info -> !(withoutJobs && info.type().startsWith(Jobs.PREFIX)) && cause.accepts(services.get(), info);
-        if (action == Bulk.DELETE) {
-            return services.get()
-                    .unwrap(WorkflowModule.class)
-                    .deletePage(
-                            search,
-                            cause.cause().isEmpty() && !withoutJobs ? Optional.empty() : Optional.of(only),
-                            in.flag("dryRun"));
-        }
-        return ((WorkflowClient) workflows())
-                .applyToPage(WorkflowSearch.Action.valueOf(action.name()), search, only, in.flag("dryRun"));
+        WorkflowPage page = withoutJobs(workflows())
+                .apply(WorkflowSearch.ALL
+                        .withBefore(child.started().plus(CLOCK_MARGIN))
+                        .withCursor(in.text("after"))
+                        .withLimit(1000));
+        List<WorkflowInfo> found = page.executions().stream()
+                .filter(each -> child.key().startsWith(each.runId()))
+                .toList();
+        return views(in).page(new WorkflowPage(found, found.isEmpty() ? page.cursor() : ""));
     }
 
     private WorkflowViews.Started start(Arguments in) {
@@ -263,7 +262,7 @@ record WorkflowRoutes(Supplier<Services> services) {
         var request = new JsonCalls.Message(in.text("name"), in.json("value"), in.text("valueType"), id);
         try {
             String answer = json().request(in.text("type"), in.text("key"), request, in.timeout());
-            return new WorkflowViews.Answer(new WorkflowViews(in.caller).value(answer), id);
+            return new WorkflowViews.Answer(in.disclosure.value(answer), id);
         } catch (RequestRefusedException e) {
             throw new ServiceException(
                     ServiceCodes.REQUEST_REFUSED,

@@ -1,16 +1,19 @@
 package io.muster.service.management.internal;
 
-import io.muster.json.Json;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowPage;
+import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
-import io.muster.status.Redaction;
+import io.muster.service.workflow.internal.BulkActions;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +21,36 @@ import org.jspecify.annotations.Nullable;
  * administrators get them.
  */
 public final class WorkflowViews {
-    private final boolean values;
+    private final Disclosure disclosure;
+    private final Predicate<WorkflowInfo> hasJournal;
+
+    /** A {@link WorkflowInfo} with the routes below {@code workflows} that can have an effect on it. */
+    public record Listed(
+            String type,
+            String key,
+            String runId,
+            WorkflowState state,
+            int version,
+            String status,
+            String waitingFor,
+            String failure,
+            boolean cancelRequested,
+            int steps,
+            Instant started,
+            Instant updated,
+            List<String> actions) {}
+
+    /** A {@link WorkflowPage}. */
+    public record Page(List<Listed> executions, String cursor) {}
+
+    /** A {@link WorkflowSearch.Progress}. A dry run also lists the executions that would accept the action. */
+    public record Applied(
+            long matched,
+            long changed,
+            long refused,
+            List<String> examples,
+            String cursor,
+            List<BulkActions.Target> targets) {}
 
     /** A {@link WorkflowInfo} with the fields of {@link WorkflowDetails}. An absent or hidden value is null. */
     public record Execution(
@@ -42,7 +74,9 @@ public final class WorkflowViews {
             @Nullable Object result,
             String stackTrace,
             List<Signal> unreadSignals,
-            Map<String, @Nullable Object> published) {}
+            Map<String, @Nullable Object> published,
+            boolean child,
+            List<String> actions) {}
 
     /** A {@link HistoryEntry} with the fields of {@link WorkflowDetails.Step}. */
     public record Step(
@@ -75,16 +109,17 @@ public final class WorkflowViews {
     /** The answer to a request, and the idempotency key with which a repeated request gets the same answer. */
     public record Answer(@Nullable Object answer, String idempotencyKey) {}
 
-    WorkflowViews(Access.Caller caller) {
-        values = caller.level() == Access.Level.ADMIN;
+    WorkflowViews(Disclosure disclosure, Predicate<WorkflowInfo> hasJournal) {
+        this.disclosure = disclosure;
+        this.hasJournal = hasJournal;
     }
 
-    boolean showsValues() {
-        return values;
+    Page page(WorkflowPage page) {
+        return new Page(page.executions().stream().map(this::listed).toList(), page.cursor());
     }
 
-    WorkflowInfo info(WorkflowInfo info) {
-        return new WorkflowInfo(
+    private Listed listed(WorkflowInfo info) {
+        return new Listed(
                 info.type(),
                 info.key(),
                 info.runId(),
@@ -92,15 +127,54 @@ public final class WorkflowViews {
                 info.version(),
                 info.status(),
                 info.waitingFor(),
-                failure(info.failure()),
+                info.failure(),
                 info.cancelRequested(),
                 info.steps(),
                 info.started(),
-                info.updated());
+                info.updated(),
+                actions(info));
+    }
+
+    private List<String> actions(WorkflowInfo info) {
+        List<String> actions = new ArrayList<>();
+        boolean parked = info.state() == WorkflowState.PARKED;
+        if (parked || (info.state() == WorkflowState.FAILED && !BulkActions.isChild(info) && hasJournal.test(info))) {
+            actions.add("retry");
+        }
+        if (parked) {
+            actions.add("resume");
+        }
+        if (BulkActions.applies(WorkflowSearch.Action.CANCEL, info) && !BulkActions.hasFailedCompensation(info)) {
+            actions.add("cancel");
+        }
+        actions.add(info.state().closed() ? "delete" : "terminate");
+        return actions;
+    }
+
+    /** Adds the actions that only the details of an execution justify, or that a list does not offer. */
+    private List<String> actions(WorkflowDetails details) {
+        WorkflowInfo info = details.info();
+        List<String> actions = actions(info);
+        boolean journal = hasJournal.test(info);
+        if (!info.state().closed() && info.state() != WorkflowState.PARKED && info.cancelRequested()) {
+            actions.addAll(compensates(details) ? List.of() : List.of("cancel"));
+        }
+        if (info.state().closed() || (journal && info.state() == WorkflowState.PARKED)) {
+            actions.add("restart");
+        }
+        if (journal) {
+            actions.add("export");
+        }
+        return actions;
+    }
+
+    /** Returns whether the compensations of an execution have begun. */
+    static boolean compensates(WorkflowDetails details) {
+        return details.steps().stream().anyMatch(step -> step.compensation() && !step.replaced());
     }
 
     Execution execution(WorkflowDetails details) {
-        WorkflowInfo info = info(details.info());
+        WorkflowInfo info = details.info();
         Map<String, @Nullable Object> published = new TreeMap<>();
         details.published().forEach((name, json) -> published.put(name, value(json)));
         return new Execution(
@@ -119,15 +193,17 @@ public final class WorkflowViews {
                 details.attributes(),
                 details.deadline(),
                 details.retries(),
-                values,
+                disclosure.showsValues(),
                 value(details.input()),
                 value(details.result()),
-                secret(details.stackTrace()),
+                details.stackTrace(),
                 details.unreadSignals().stream()
                         .map(signal ->
                                 new Signal(signal.name(), signal.type(), value(signal.value()), signal.request()))
                         .toList(),
-                published);
+                published,
+                BulkActions.isChild(info),
+                actions(details));
     }
 
     Step step(WorkflowDetails.Step step) {
@@ -138,7 +214,7 @@ public final class WorkflowViews {
                 entry.name(),
                 entry.outcome(),
                 entry.attempts(),
-                failure(entry.failure()),
+                entry.failure(),
                 entry.time(),
                 step.round(),
                 step.replaced(),
@@ -151,36 +227,10 @@ public final class WorkflowViews {
                 value(step.result()),
                 value(step.answer()),
                 value(step.checkpoint()),
-                step.failures().stream().map(this::attempt).toList());
+                step.failures());
     }
 
-    private WorkflowDetails.Failure attempt(WorkflowDetails.Failure failed) {
-        return new WorkflowDetails.Failure(
-                failed.attempt(),
-                failed.time(),
-                failed.node(),
-                failure(failed.text()),
-                failure(failed.rootCause()),
-                secret(failed.stackTrace()));
-    }
-
-    private String failure(String text) {
-        return values ? text : Redaction.withoutValues(text);
-    }
-
-    private String secret(String text) {
-        return values ? text : "";
-    }
-
-    @Nullable
-    Object value(String json) {
-        if (!values || json.isEmpty()) {
-            return null;
-        }
-        try {
-            return Json.parseExactly(json);
-        } catch (IllegalArgumentException tooDeep) {
-            return json;
-        }
+    private @Nullable Object value(String json) {
+        return disclosure.value(json);
     }
 }

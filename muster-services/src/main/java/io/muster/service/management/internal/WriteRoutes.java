@@ -45,6 +45,10 @@ import org.jspecify.annotations.Nullable;
  * sent.
  */
 public final class WriteRoutes {
+    /** The routes that need {@code muster.management.allow-writes}. */
+    static final Set<Operation> GUARDED =
+            Set.of(Operation.BEANS_CALL, Operation.COLLECTIONS_PUT, Operation.COLLECTIONS_REMOVE, Operation.IMPORT);
+
     private static final int LINES_MAX = 10_000;
     private static final int FAILURES_SHOWN = 10;
     private static final int KEY_MAX = 200;

@@ -24,6 +24,7 @@ import io.muster.service.sharding.internal.ShardModule;
 import io.muster.service.sharding.internal.ShardPart;
 import io.muster.service.topic.internal.ChangeSource;
 import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.BulkActions;
@@ -43,8 +44,6 @@ import io.muster.service.workflow.internal.journal.worker.JournalWorker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The workflows of one node. Their state lives in the shards, so this module has no group of its own. */
@@ -156,16 +155,20 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
     }
 
     /** Deletes the closed executions on one page of a search. The last page also removes the matching listed losses. */
-    public WorkflowSearch.Progress deletePage(
-            WorkflowSearch search, Optional<Predicate<WorkflowInfo>> only, boolean dryRun) {
+    public BulkActions.Result deletePage(WorkflowSearch search, boolean dryRun) {
+        BulkActions.Result page = delete(search, engine().search(search), dryRun);
+        return page.progress().cursor().isEmpty()
+                ? new BulkActions.Result(
+                        page.progress().plus(started().problems().dismissLosses(search, dryRun)), page.accepted())
+                : page;
+    }
+
+    /** Deletes the closed ones among some executions that a search selects. */
+    public BulkActions.Result delete(WorkflowSearch search, WorkflowPage page, boolean dryRun) {
         // This filter is the remedy for listed failures, so it must not free the keys of business outcomes.
         boolean keepsRejections = search.state() == WorkflowState.FAILED;
-        Predicate<WorkflowInfo> wanted = only.orElse(info -> true)
-                .and(info -> !keepsRejections || !started().problems().isRejection(info));
-        WorkflowSearch.Progress page = BulkActions.delete(engine(), search, wanted, dryRun);
-        return page.cursor().isEmpty() && only.isEmpty()
-                ? page.plus(started().problems().dismissLosses(search, dryRun))
-                : page;
+        return BulkActions.delete(
+                engine(), page, info -> !keepsRejections || !started().problems().isRejection(info), dryRun);
     }
 
     /** Counts the executions of the built-in engine. */

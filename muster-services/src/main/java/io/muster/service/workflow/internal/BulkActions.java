@@ -1,5 +1,7 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.MusterException;
+import io.muster.Outcome;
 import io.muster.ServiceException;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowPage;
@@ -14,7 +16,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Applies an operator's action to the executions on one page of a search. */
+/** Applies an operator's action to the executions on one page of a search, or to those that a dry run has counted. */
 public final class BulkActions {
     private static final int EXAMPLES_MAX = 100;
 
@@ -25,21 +27,60 @@ public final class BulkActions {
             ServiceException.Reason.NOT_FOUND,
             ServiceException.Reason.MISUSE);
 
+    /** An execution that a dry run has counted. The run id tells it from a later one with the same key. */
+    public record Target(String type, String key, String runId) {}
+
+    /** The progress of one call, and the executions that have accepted the action, or would do so. */
+    public record Result(WorkflowSearch.Progress progress, List<Target> accepted) {}
+
+    /** A failure that has ended an action after it has changed some executions. */
+    public static final class Interrupted extends ServiceException {
+        private static final long serialVersionUID = 1L;
+
+        private final int changed;
+        private final int unknown;
+
+        private Interrupted(int changed, int unknown, MusterException failure) {
+            super(
+                    failure.code(),
+                    Reason.UNKNOWN,
+                    changed + " executions of this page have changed, and " + unknown + " more may have. Then: "
+                            + String.valueOf(failure.getMessage()).replace(failure.code() + " ", ""));
+            this.changed = changed;
+            this.unknown = unknown;
+            addSuppressed(failure);
+        }
+
+        /** Returns the number of executions that have certainly changed. */
+        public int changed() {
+            return changed;
+        }
+
+        /** Returns the number of further executions that may have changed. */
+        public int unknown() {
+            return unknown;
+        }
+    }
+
     private BulkActions() {}
 
-    static WorkflowSearch.Progress apply(
+    /** Applies an action to a page. {@code scope} gives the search that selects the ancestors to cancel first. */
+    static Result apply(
             WorkflowEngine engine,
             WorkflowSearch.Action action,
-            WorkflowSearch search,
-            Predicate<WorkflowInfo> only,
+            WorkflowPage page,
+            Function<WorkflowInfo, WorkflowSearch> scope,
             boolean dryRun) {
-        return onPage(engine.search(search), info -> applies(action, info.state()) && only.test(info), dryRun, info -> {
+        return onPage(page, info -> applies(action, info), dryRun, info -> {
             if (action == WorkflowSearch.Action.RETRY && isFailedChild(info)) {
                 // A failed child is not retried directly: it continues when its parent is retried.
                 return Optional.of(info.type() + "/" + info.key() + " is a failed child: retry its parent instead");
             }
+            if (action == WorkflowSearch.Action.CANCEL) {
+                requireCancellable(info);
+            }
             if (!dryRun) {
-                apply(engine.execution(info.type(), info.key()), action, info, search);
+                apply(engine.execution(info.type(), info.key()), action, info, scope.apply(info));
             } else if (action == WorkflowSearch.Action.RETRY) {
                 var unused = engine.execution(info.type(), info.key()).previewRetry(-1, false);
             }
@@ -47,10 +88,10 @@ public final class BulkActions {
         });
     }
 
-    /** Deletes the closed executions on one page of a search. */
-    public static WorkflowSearch.Progress delete(
-            WorkflowEngine engine, WorkflowSearch search, Predicate<WorkflowInfo> only, boolean dryRun) {
-        return onPage(engine.search(search), info -> info.state().closed() && only.test(info), dryRun, info -> {
+    /** Deletes the closed executions on a page. */
+    public static Result delete(
+            WorkflowEngine engine, WorkflowPage page, Predicate<WorkflowInfo> only, boolean dryRun) {
+        return onPage(page, info -> info.state().closed() && only.test(info), dryRun, info -> {
             if (!dryRun) {
                 engine.execution(info.type(), info.key()).delete();
             }
@@ -59,38 +100,41 @@ public final class BulkActions {
     }
 
     /** Runs an action on the wanted executions. The action returns or throws its refusal. */
-    private static WorkflowSearch.Progress onPage(
+    private static Result onPage(
             WorkflowPage page,
             Predicate<WorkflowInfo> wanted,
             boolean dryRun,
             Function<WorkflowInfo, Optional<String>> action) {
         List<WorkflowInfo> matched = page.executions().stream().filter(wanted).toList();
         List<String> examples = new ArrayList<>();
-        int refused = 0;
+        List<Target> accepted = new ArrayList<>();
         for (WorkflowInfo info : matched) {
             try {
                 Optional<String> refusal = action.apply(info);
-                if (refusal.isPresent()) {
-                    examples.add(refusal.get());
-                    refused++;
-                } else if (dryRun) {
-                    examples.add(info.type() + "/" + info.key());
+                if (refusal.isEmpty()) {
+                    accepted.add(new Target(info.type(), info.key(), info.runId()));
                 }
-            } catch (ServiceException e) {
-                if (!REFUSALS.contains(e.reason())) {
+                if (dryRun || refusal.isPresent()) {
+                    examples.add(refusal.orElse(info.type() + "/" + info.key()));
+                }
+            } catch (MusterException e) {
+                if (e instanceof ServiceException refusal && REFUSALS.contains(refusal.reason())) {
+                    examples.add(String.valueOf(e.getMessage()));
+                } else if (dryRun || accepted.isEmpty()) {
                     throw e;
+                } else {
+                    throw new Interrupted(accepted.size(), e.outcome() == Outcome.DEFINITE ? 0 : 1, e);
                 }
-                examples.add(String.valueOf(e.getMessage()));
-                refused++;
             }
         }
-
-        return new WorkflowSearch.Progress(
-                matched.size(),
-                dryRun ? 0 : matched.size() - refused,
-                refused,
-                examples.subList(0, Math.min(examples.size(), EXAMPLES_MAX)),
-                page.cursor());
+        return new Result(
+                new WorkflowSearch.Progress(
+                        matched.size(),
+                        dryRun ? 0 : accepted.size(),
+                        matched.size() - accepted.size(),
+                        examples.subList(0, Math.min(examples.size(), EXAMPLES_MAX)),
+                        page.cursor()),
+                accepted);
     }
 
     static boolean isFailedChild(WorkflowInfo info) {
@@ -104,10 +148,29 @@ public final class BulkActions {
                 .equals(info.runId());
     }
 
-    private static boolean applies(WorkflowSearch.Action action, WorkflowState state) {
-        return action == WorkflowSearch.Action.RETRY
-                ? state == WorkflowState.FAILED || state == WorkflowState.PARKED
-                : !state.closed();
+    /** Returns whether an action applies to an execution in its present state. */
+    public static boolean applies(WorkflowSearch.Action action, WorkflowInfo info) {
+        boolean parked = info.state() == WorkflowState.PARKED;
+        return switch (action) {
+            case RETRY -> parked || info.state() == WorkflowState.FAILED;
+            case CANCEL -> parked || !(info.state().closed() || info.cancelRequested());
+            case TERMINATE -> !info.state().closed();
+        };
+    }
+
+    /** Returns whether an execution is parked because a compensation has failed. Only a resumption repeats that. */
+    public static boolean hasFailedCompensation(WorkflowInfo info) {
+        return info.state() == WorkflowState.PARKED && info.failure().startsWith(Replay.COMPENSATION_THREW);
+    }
+
+    /** Refuses a cancellation that the engine would accept although nothing would run. */
+    public static void requireCancellable(WorkflowInfo info) {
+        if (hasFailedCompensation(info)) {
+            throw Refusals.unfit(
+                    info.type(),
+                    info.key(),
+                    "is parked at a failed compensation, which a cancellation does not repeat: resume it");
+        }
     }
 
     private static void apply(

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the code of a workflow once, and turns its result or exception into an {@link Ending}. */
 final class Replay {
+    /** Begins the failure of an execution that a compensation has parked. It is a stored format. */
+    static final String COMPENSATION_THREW = "a compensation threw ";
+
     private final WorkflowType type;
     private final RunContext context;
 
@@ -99,7 +102,7 @@ final class Replay {
                 context.joinActivities();
             } catch (Exception e) {
                 return new Ending.Parked(
-                        "a compensation threw "
+                        COMPENSATION_THREW
                                 + Fault.of(context.failures().failedStep(e)).text() + "; it follows: " + failure,
                         e,
                         context.failures().compensationStep(e));

@@ -38,6 +38,11 @@ public interface StoredExecution {
         return false;
     }
 
+    /** Returns whether the engine can retry the execution from a step, and export its history. */
+    default boolean hasJournal() {
+        return false;
+    }
+
     /** Waits until the execution is closed or {@code limit} has passed, and returns it. */
     WorkflowEngine.Snapshot await(Duration limit) throws InterruptedException;
 

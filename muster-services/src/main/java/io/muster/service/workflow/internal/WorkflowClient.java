@@ -40,7 +40,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Workflows} on an engine: it checks names, and encodes and decodes values. */
@@ -234,17 +235,25 @@ public final class WorkflowClient implements Workflows {
 
     @Override
     public WorkflowSearch.Progress applyToPage(WorkflowSearch.Action action, WorkflowSearch page, boolean dryRun) {
-        return applyToPage(action, page, info -> true, dryRun);
+        return applyToPage(action, () -> search(page), info -> page, dryRun).progress();
     }
 
-    /** Like the other {@code applyToPage}, but skips the executions that {@code only} rejects. */
-    public WorkflowSearch.Progress applyToPage(
-            WorkflowSearch.Action action, WorkflowSearch page, Predicate<WorkflowInfo> only, boolean dryRun) {
+    /** Applies an action to a page. {@code scope} gives the search that selects the ancestors to cancel first. */
+    public BulkActions.Result applyToPage(
+            WorkflowSearch.Action action,
+            Supplier<WorkflowPage> page,
+            Function<WorkflowInfo, WorkflowSearch> scope,
+            boolean dryRun) {
         if (!dryRun) {
             RequestKey.refuse("an action on the results of a search");
-            return WriteOutcomes.record(() -> BulkActions.apply(engine(), action, page, only, false));
+            return WriteOutcomes.record(() -> BulkActions.apply(engine(), action, page.get(), scope, false));
         }
-        return BulkActions.apply(engine(), action, page, only, dryRun);
+        return BulkActions.apply(engine(), action, page.get(), scope, true);
+    }
+
+    /** Returns whether the engine of an execution can retry it from a step, and export its history. */
+    public boolean hasJournal(WorkflowInfo info) {
+        return engine().execution(info.type(), info.key()).hasJournal();
     }
 
     @Override

@@ -259,6 +259,11 @@ record JournalExecution(
     }
 
     @Override
+    public boolean hasJournal() {
+        return true;
+    }
+
+    @Override
     public List<RetryStep> previewRetry(int slot, boolean anew) {
         try {
             return new RetryInspection(engine, client, key, slot, anew)
