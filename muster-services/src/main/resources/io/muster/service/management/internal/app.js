@@ -1,12 +1,16 @@
 // The dashboard: its frame and its simpler views.
-import { PAGE, actions, badge, banner, byId, call, element, fact, link, pager, refresh, show, state, table, time } from './common.js';
+import { PAGE, badge, banner, byId, call, cutAt, element, link, refresh, show, state, table, time } from './common.js';
 import { beanData } from './beans.js';
+import { actions, hasUnknown, showUnknown } from './changes.js';
 import { chart } from './chart.js';
 import { collections } from './collections.js';
 import { entities } from './entities.js';
 import { execution } from './execution.js';
+import { tracked, watch } from './freshness.js';
 import { jobs } from './jobs.js';
 import { deadLetters, outbox } from './letters.js';
+import { locks } from './locks.js';
+import { showMembers } from './members.js';
 import { remedy, showProblems } from './problems.js';
 import { queues } from './queues.js';
 import { storedSchedules } from './stored-schedules.js';
@@ -14,6 +18,7 @@ import { showWork } from './work.js';
 import { workflows } from './workflows.js';
 
 const SAMPLES = 60;
+const RUNS_KEPT = 100;
 
 /** Adds up the growth of each node's counters. A node that is new or has restarted counts from its next sample. */
 function growth(before, after, field) {
@@ -37,30 +42,6 @@ function charts() {
     .filter(point => Number.isFinite(point.value)), ' ms');
 }
 
-/** A node can have the whole log and still serve nothing. */
-function memberState(member, problems) {
-  const has = kind => problems.some(problem => problem.kind === kind && problem.node === member.id);
-  if (member.state === 'UNREACHABLE' || has('node-absent')) return 'unreachable';
-  if (has('node-unready')) return 'not ready';
-  return has('fork') ? 'may differ' : ['SELF', 'SYNCED'].includes(member.state) ? 'in sync' : member.state;
-}
-
-function memberTile(member, main, problems) {
-  const leads = member.id === main.leaderId;
-  const led = state.node.groups.filter(group => group.leaderId === member.id).length;
-  const tile = element('section', leads ? 'card leader' : 'card',
-    element('h2', '', member.id, badge(leads ? 'leader' : member.role === 'VOTER' ? 'follower' : member.role)),
-    element('div', 'muted', [member.address, ...member.labels].join(' · ')),
-    element('div', 'facts',
-      fact('State', badge(memberState(member, problems))),
-      fact('Lag', member.lag < 0 ? null : member.lag.toLocaleString()),
-      fact('Leads', `${led} of ${state.node.groups.length}`),
-      actions(!leads && member.role === 'VOTER' && member.state !== 'UNREACHABLE'
-        && ['Make leader', 'leadership/transfer', { to: member.id }, `Move the leadership of ${main.group} to ${member.id}?`])));
-  tile.dataset.member = member.id;
-  return tile;
-}
-
 function describe({ type, fields: { group, node, term, ...rest } }) {
   if (type === 'Gap') return rest.missed < 0 ? 'the node has restarted' : `${rest.missed} events were lost`;
   if (type === 'Change') {
@@ -77,7 +58,7 @@ function showPlacement({ enabled, settled, problem, nodes, shards }) {
   show('placement-nodes', table(nodes, '', {
     Node: node => node.id,
     Zone: node => node.zone || null,
-    State: node => badge(node.state),
+    State: node => badge(node.state === 'DRAINING' && !node.held ? 'drained' : node.state),
     Holds: node => node.held,
     Leads: node => node.led,
   }));
@@ -128,10 +109,7 @@ async function overview() {
   rest.catch(() => {});
   const [problems, members] = await Promise.all([call('problems'), call('members')]);
   showProblems(problems);
-  show('members', ...members.map(member => memberTile(member, state.node.groups[0], problems)));
-  const spare = state.node.failuresTolerated;
-  byId('tolerance').textContent = spare === undefined ? ''
-    : `The cluster can take ${spare || 'no'} further node failure${spare > 1 ? 's' : ''}.`;
+  showMembers(members, problems);
   const [shards, placement, releases, events] = await rest;
   state.events = [...events.reverse(), ...state.events].slice(0, PAGE);
   charts();
@@ -153,7 +131,7 @@ async function overview() {
     Time: event => time(event.time),
     Event: event => event.type.replace(/\B[A-Z]/g, letter => ' ' + letter.toLowerCase()),
     Details: event => element('span', 'muted', describe(event)),
-  }));
+  }), ...cutAt(state.events, PAGE, `These are the latest ${PAGE} events. "muster events" lists more.`));
 }
 
 async function schedules() {
@@ -182,36 +160,15 @@ async function declaredSchedules() {
   byId('runs').hidden = !state.schedule;
   if (!state.schedule) return;
   byId('runs-title').textContent = 'Runs of ' + state.schedule;
-  show('run-list', table((await call('schedules/records', { name: state.schedule })).reverse(), 'It has not run yet.', {
-    Due: run => time(run.from),
+  const runs = (await call('schedules/records', { name: state.schedule })).reverse();
+  show('run-list', table(runs, 'It has not run yet.', {
+    Due: run => element('span', '', time(run.from), ' ', run.triggered ? badge('manual') : ''),
     Outcome: run => badge(run.outcome),
     Occurrences: run => run.count,
     Attempt: run => run.attempt || null,
     Node: run => run.node,
     Detail: run => run.detail,
-  }));
-}
-
-async function locks() {
-  const columns = {
-    Name: lock => lock.name,
-    Holder: lock => lock.holders.slice(0, 5).map(holder => holder.node).join(', '),
-    'Fencing token': lock => lock.holders[0].token,
-    Since: lock => time(lock.holders[0].since),
-    Held: lock => `${lock.holders.length} of ${lock.permits}`,
-    Waiting: lock => lock.waiters,
-  };
-  const [held, singletons, tasks] = await Promise.all([
-    call('locks', { after: state.after.locks ?? '', limit: PAGE }), call('singletons'), call('tasks')]);
-  show('lock-list', table(held, 'No lock is held.', columns), pager('locks', held[PAGE - 1]?.name));
-  const holder = task => singletons.find(lock => lock.name === task.name)?.holders[0];
-  const taskColumns = { Name: task => task.name, State: task => badge(task.state), Node: task => task.node };
-  show('singleton-list', table(tasks.filter(task => task.kind === 'SINGLETON'), 'There are no singletons.', {
-    ...taskColumns,
-    'Fencing token': task => holder(task)?.token,
-    Since: task => time(holder(task)?.since),
-  }));
-  show('consumer-list', table(tasks.filter(task => task.kind === 'CONSUMER'), 'There are no consumers.', taskColumns));
+  }), ...cutAt(runs, RUNS_KEPT, `Only the latest ${RUNS_KEPT} records are kept.`));
 }
 
 async function config() {
@@ -240,48 +197,60 @@ const VIEWS = [
   { id: 'config', title: 'Configuration', draw: config },
 ];
 
+let shownTab = null;
+let shownRole = null;
+
 function frame(node) {
   const runs = view => !view.service || [view.service].flat().some(name => node.services.includes(name));
   const offered = node ? VIEWS.filter(view => runs(view) && (!view.admin || node.admin)) : [];
   const current = offered.find(view => view.path?.test(location.hash) ?? '#/' + view.id === location.hash) ?? offered[0];
   const tab = current?.id === 'execution' && /^#\/workflows\/job(:|%3A)/i.test(location.hash) ? 'jobs' : current?.tab ?? current?.id;
+  if (tab !== shownTab) state.after = {};
+  shownTab = tab;
   show('tabs', ...offered.filter(view => view.title).map(view => Object.assign(element('a', '', view.title),
     { href: '#/' + view.id, ariaCurrent: view.id === tab ? 'page' : null })));
   VIEWS.forEach(view => { byId(view.id).hidden = view !== current; });
   byId('identity').textContent = node ? `${node.clusterName} · ${node.nodeId}` : '';
+  show('role', ...(node ? [badge(node.role)] : []));
   byId('sign-in').hidden = !!node;
   byId('sign-out').hidden = !node || !sessionStorage.getItem('muster-token');
-  show('health', ...(node ? [badge(node.reason ? 'not ready' : 'ready')] : []));
+  watch(current?.id ?? null);
+  showUnknown();
   return current;
 }
 
+const closeDialogs = () => document.querySelectorAll('dialog').forEach(dialog => dialog.close());
+
+/** Shows the sign-in, with the node's reason unless the user has not tried yet. */
+function signOut(refusal) {
+  const tried = sessionStorage.getItem('muster-token');
+  closeDialogs();
+  frame(state.node = null);
+  show('health');
+  banner('problem', tried ? `The node does not accept this token. ${refusal.message}` : refusal.status === 403 ? refusal.message : '');
+  byId('token').focus();
+}
+
 async function draw() {
-  let problem;
+  let node;
   try {
-    state.node = await call('node');
-    document.body.classList.remove('stale');
-    const view = frame(state.node);
-    await view.draw();
-    problem = view.id === 'overview' ? '' : state.node.reason ?? state.node.groups[0].warning ?? '';
+    node = await call('node');
   } catch (error) {
-    problem = error.message;
-    if (error.status === 401 || error.status === 403) {
-      problem = sessionStorage.getItem('muster-token') ? 'The node does not accept this token.' : error.status === 403 ? problem : '';
-      frame(state.node = null);
-    } else if (!error.status) {
-      problem = `This node does not answer, so the page is out of date (${error.message}). Try another node.`;
-      document.body.classList.add('stale');
-      show('health', badge('unreachable'));
-    }
+    if (error.status === 401 || error.status === 403) return signOut(error);
+    if (!state.node) banner('problem', error.message);
+    throw error;
   }
-  banner('problem', problem);
+  // The hidden views still hold what the former role has seen.
+  if ((shownRole ??= node.role) !== node.role) return location.reload();
+  const view = frame(state.node = node);
+  show('health', badge(node.reason ? 'not ready' : 'ready'));
+  banner('problem', view.id === 'overview' ? '' : node.reason ?? node.groups[0].warning ?? '');
+  await Promise.all([view.draw(), performance.now() - (state.samples.at(-1)?.at ?? -1000) >= 1000 && sample().catch(() => {})]);
+  return view.id;
 }
 
 async function poll() {
-  if (!document.hidden && byId('sign-in').hidden) {
-    if (state.node) await sample().catch(() => {});
-    await refresh();
-  }
+  if (!document.hidden && byId('sign-in').hidden) await refresh();
   setTimeout(poll, 1000);
 }
 
@@ -292,7 +261,11 @@ byId('sign-in').onsubmit = event => {
   byId('token').value = '';
   refresh();
 };
-byId('sign-out').onclick = () => { sessionStorage.removeItem('muster-token'); location.reload(); };
+byId('sign-out').onclick = () => {
+  if (hasUnknown() && !confirm('Sign out, and forget the changes whose outcome is unknown?')) return;
+  sessionStorage.clear();
+  location.reload();
+};
 byId('theme').onclick = () => {
   const system = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
   const theme = (document.documentElement.dataset.theme || system) === 'dark' ? 'light' : 'dark';
@@ -307,7 +280,15 @@ function takeToken() {
   }
 }
 takeToken();
-window.onhashchange = () => { takeToken(); banner('notice', ''); byId('send').close(); byId('ask').close(); scrollTo(0, 0); refresh(); };
+window.onhashchange = () => {
+  takeToken();
+  banner('notice', '');
+  closeDialogs();
+  // The refresh may have to wait for one that the node does not answer.
+  if (state.node) frame(state.node);
+  scrollTo(0, 0);
+  refresh();
+};
 document.documentElement.dataset.theme = localStorage.getItem('muster-theme') ?? '';
-state.draw = draw;
+state.draw = () => tracked(draw);
 poll();

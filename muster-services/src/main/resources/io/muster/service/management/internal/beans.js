@@ -1,36 +1,35 @@
 // The data of the beans. It loads only on request, because each read is audited and may make writes wait.
-import { PAGE, actions, button, byId, call, element, json, key, show, table } from './common.js';
+import { actions } from './changes.js';
+import { PAGE, button, byId, call, element, json, key, loader, may, offerLocal, table } from './common.js';
 import { askExport } from './exports.js';
-import { showHistory } from './history.js';
+import { reloadHistory, showHistory } from './history.js';
 import { askCall } from './writes.js';
 
-let beans = null;
+const loadList = loader('bean-list', offerLocal('bean-local'));
+const loadEntries = loader('field-entries', offerLocal('bean-local'));
+let listed = false;
 let chosen = null;
-let requests = 0;
+let repeat = () => {};
 
 const scope = ({ name, group }) => ({ bean: name, group, local: byId('bean-local').checked });
 const count = number => number.toLocaleString();
-const problem = error => element('p', 'cause', error.message);
 
-async function list() {
-  beans = [];
-  try {
-    beans = await call('beans', { local: byId('bean-local').checked });
-  } catch (error) {
-    show('bean-list', problem(error));
-    return;
-  }
-  byId('bean-list').replaceChildren(...beans.flatMap(bean => [
-    element('h3', '', bean.name, element('span', 'muted', bean.group), actions(
-      button('History', '', () => { chosen = null; showHistory(bean); }),
-      button('Call a write', '', () => askCall(bean, reload)),
-      button('Export', '', () => askExport(bean.name, scope(bean))))),
-    table(bean.fields, 'It has no saved fields.', {
-      Field: field => button(field.name, 'link', () => choose(bean, field)),
-      Type: field => element('span', 'muted', field.type),
-      Entries: field => field.sensitive ? '***' : field.size < 0 ? null : count(field.size),
-    })]));
-  if (!beans.length) show('bean-list', element('p', 'muted', 'This node has no beans.'));
+function list() {
+  listed = true;
+  loadList(async () => {
+    const beans = await call('beans', { local: byId('bean-local').checked });
+    if (!beans.length) return [element('p', 'muted', 'This node has no beans.')];
+    return [...beans.flatMap(bean => [
+      element('h3', '', element('span', '', bean.name), element('span', 'muted', bean.group), actions(
+        button('History', '', () => showHistory(bean)),
+        may('beans/call') && button('Call a write', '', () => askCall(bean, reload)),
+        button('Export', '', () => askExport(bean.name, scope(bean))))),
+      table(bean.fields, 'It has no saved fields.', {
+        Field: field => button(field.name, 'link', () => choose(bean, field)),
+        Type: field => element('span', 'muted', field.type),
+        Entries: field => field.sensitive ? '***' : field.size < 0 ? null : count(field.size),
+      })]), may('beans/call') ? '' : element('p', 'muted', 'Calls of writes need muster.management.allow-writes.')];
+  });
 }
 
 function choose(bean, field) {
@@ -44,12 +43,9 @@ function choose(bean, field) {
   page([0]);
 }
 
-/** Shows the response of a route, unless a later request has been made meanwhile. */
-async function load(route, parameters, draw) {
-  const mine = ++requests;
-  const drawn = await call(route, { ...scope(chosen.bean), field: chosen.field.name, ...parameters })
-    .then(draw, error => [problem(error)]);
-  if (mine === requests) byId('field-entries').replaceChildren(...drawn);
+function load(route, parameters, draw) {
+  repeat = () => loadEntries(() => call(route, { ...scope(chosen.bean), field: chosen.field.name, ...parameters }).then(draw));
+  repeat();
 }
 
 function entries({ size, entries: rows }, empty) {
@@ -72,12 +68,16 @@ function page(offsets) {
 function find(text) {
   load('beans/entry', { key: text }, found => [
     entries(found, 'The field has no such key.'),
-    element('p', 'buttons', element('span', 'muted', `index ${count(found.appliedIndex)}`), button('All entries', '', () => choose(chosen.bean, chosen.field)))]);
+    element('p', 'buttons',
+      element('span', 'muted', `index ${count(found.appliedIndex)}`),
+      button('Calls with this key', '', () => showHistory(chosen.bean, found.entries.length ? JSON.stringify(found.entries[0].key) : text || '""')),
+      button('All entries', '', () => choose(chosen.bean, chosen.field)))]);
 }
 
 function reload() {
   list();
-  if (chosen) choose(chosen.bean, chosen.field);
+  if (!byId('field').hidden) repeat();
+  reloadHistory();
 }
 
 byId('bean-reload').onclick = reload;
@@ -86,8 +86,8 @@ byId('field-find').onsubmit = event => {
   event.preventDefault();
   find(byId('field-key').value);
 };
-addEventListener('hashchange', () => { beans = null; });
+addEventListener('hashchange', () => { listed = false; });
 
 export function beanData() {
-  if (!beans) list();
+  if (!listed) reload();
 }

@@ -1,21 +1,23 @@
 // The collections. They load only on request, because each read is audited.
-import { PAGE, actions, button, byId, call, element, json, key, table, time } from './common.js';
+import { actions } from './changes.js';
+import { PAGE, button, byId, call, element, json, key, loader, may, offerLocal, table, time } from './common.js';
 import { askExport } from './exports.js';
+import { showHistory } from './history.js';
 import { askPut, askRemove } from './writes.js';
 
+const loadList = loader('collection-list', offerLocal('collection-local'));
+const loadEntries = loader('collection-entries', offerLocal('collection-local'));
 let listedAfter = null;
 let chosen = null;
-let requests = 0;
 let repeat = () => {};
 
 const count = number => number.toLocaleString();
-const problem = error => [element('p', 'cause', error.message)];
 const local = () => byId('collection-local').checked;
-const writable = () => /^(map|set)</.test(chosen.type);
+const writable = () => may('collections/put') && /^(map|set)</.test(chosen.type);
 
-async function list(after) {
+function list(after) {
   listedAfter = after;
-  byId('collection-list').replaceChildren(...await call('collections', { after, limit: PAGE, local: local() }).then(rows => [
+  loadList(() => call('collections', { after, limit: PAGE, local: local() }).then(rows => [
     table(rows, 'No collection has entries.', {
       Name: row => button(row.name, 'link', () => choose(row)),
       Type: row => element('span', 'muted', row.type),
@@ -23,7 +25,7 @@ async function list(after) {
     }),
     element('p', 'buttons',
       after ? button('First page', '', () => list('')) : '',
-      rows.length === PAGE ? button('Next page', '', () => list(rows.at(-1).name)) : '')], problem));
+      rows.length === PAGE ? button('Next page', '', () => list(rows.at(-1).name)) : '')]));
 }
 
 function choose(collection) {
@@ -39,13 +41,10 @@ function choose(collection) {
   page([0]);
 }
 
-/** Shows the entries that a route returns, unless a later request has been made meanwhile. */
-async function load(route, parameters, empty, footer) {
-  const mine = ++requests;
-  repeat = () => load(route, parameters, empty, footer);
-  const drawn = await call(route, { name: chosen.name, local: local(), ...parameters })
-    .then(found => [entries(found.entries, empty), element('p', 'buttons', ...footer(found))], problem);
-  if (mine === requests) byId('collection-entries').replaceChildren(...drawn);
+function load(route, parameters, empty, footer) {
+  repeat = () => loadEntries(() => call(route, { name: chosen.name, local: local(), ...parameters })
+    .then(found => [entries(found.entries, empty), element('p', 'buttons', ...footer(found))]));
+  repeat();
 }
 
 function entries(rows, empty) {
@@ -79,11 +78,16 @@ byId('collection-reload').onclick = reload;
 byId('collection-local').onchange = reload;
 byId('collection-find').onsubmit = event => {
   event.preventDefault();
-  load('collections/entry', { key: byId('collection-key').value }, 'The collection has no such key.',
-    () => [button('All entries', '', () => choose(chosen))]);
+  const text = byId('collection-key').value;
+  load('collections/entry', { key: text }, 'The collection has no such key.', ({ entries: [found] }) => [
+    found?.positional ? '' : button('Calls with this key', '', () => {
+      location.hash = '#/beans';
+      showHistory({ name: chosen.name, group: '' }, found ? JSON.stringify(found.key) : text || '""');
+    }),
+    button('All entries', '', () => choose(chosen))]);
 };
 addEventListener('hashchange', () => { listedAfter = null; });
 
 export function collections() {
-  if (listedAfter === null) list('');
+  if (listedAfter === null) reload();
 }

@@ -2,14 +2,14 @@
 export const PAGE = 100;
 const INLINE = 120;
 const TONES = {
-  accent: ['leader', 'running', 'change', 'backfilling', 'switching'],
-  good: ['ready', 'in sync', 'ok', 'completed', 'active', 'settled'],
+  accent: ['leader', 'running', 'change', 'backfilling', 'switching', 'manual', 'read'],
+  good: ['ready', 'in sync', 'ok', 'completed', 'active', 'settled', 'leads nothing', 'drained'],
   warn: ['lagging', 'waiting', 'retrying', 'pending', 'paused', 'skipped', 'candidate', 'not ready', 'gap',
-    'draining', 'unavailable', 'standby', 'not in force', 'may differ'],
+    'draining', 'unavailable', 'standby', 'not in force', 'may differ', 'no answer'],
   bad: ['unreachable', 'failed', 'lost', 'parked', 'terminated', 'timed out', 'no leader', 'dead', 'disabled',
     'unattended', 'failing', 'undeclared', 'no code', 'trial failed'],
 };
-export const state = { node: null, samples: [], events: [], after: {}, schedule: null, changes: 0, draw: null };
+export const state = { node: null, minority: false, samples: [], events: [], after: {}, schedule: null, changes: 0, draw: null };
 export const byId = id => document.getElementById(id);
 
 export function element(tag, className, ...children) {
@@ -67,10 +67,37 @@ export function table(rows, empty, columns) {
 }
 
 export function pager(view, next) {
+  const turn = after => () => { state.after[view] = after; refresh(); };
   return element('p', 'actions',
-    state.after[view] ? button('First page', '', () => { state.after[view] = ''; refresh(); }) : '',
-    next ? Object.assign(button('Next page', '', () => { state.after[view] = next; refresh(); }), { value: next }) : '');
+    state.after[view] ? button('First page', '', turn('')) : '',
+    next ? Object.assign(button('Next page', '', turn(next)), { value: next }) : '');
 }
+
+/** Returns the remark below a list that has been cut at a size, or nothing if it is shorter. */
+export const cutAt = (rows, size, remark) => rows.length >= size ? [element('p', 'muted', remark)] : [];
+
+/** Returns whether the caller's role and the node's configuration allow the change with a route. */
+export const may = path => !!state.node?.changes.includes(path);
+
+/**
+ * Returns a function that fills an element on request, and states when. It drops the result of an earlier request. For a
+ * failure of the cluster, it adds the advice that a function gives.
+ */
+export function loader(id, advice = () => '') {
+  let requests = 0;
+  return async draw => {
+    const mine = ++requests;
+    const drawn = await draw().then(children => {
+      const stamp = element('p', 'muted read', 'Read at ', time(Date.now()));
+      stamp.dataset.read = Date.now();
+      return [...children, stamp];
+    }, error => [element('p', 'cause', error.message, error.status < 500 ? '' : advice())]);
+    if (mine === requests) byId(id).replaceChildren(...drawn);
+  };
+}
+
+/** Returns the advice of a loader for a view whose check box selects the local replica. */
+export const offerLocal = id => () => byId(id).checked ? '' : ' Without a quorum, select "This node\'s copy".';
 
 export const isJob = type => type.startsWith('job:');
 
@@ -82,10 +109,15 @@ function exact(key, value, context) {
   return JSON.rawJSON(context.source);
 }
 
-/** Sends a request. A parameter whose value is an array is repeated; the body is JSON text. A signal replaces the timeout. */
+/**
+ * Sends a request. A parameter whose value is an array is repeated; the body is JSON text. A signal replaces the timeout.
+ * An error has the members of the node's answer. Its outcome is DEFINITE only if the request has had no effect.
+ */
 export async function send(path, parameters = {}, method = 'GET', body = undefined, signal = undefined) {
   const token = sessionStorage.getItem('muster-token');
-  const query = Object.entries(parameters).flatMap(([name, value]) => [value].flat().map(each => [name, each]));
+  // A read ends on the node before it does here, so that the node can give its reason.
+  const query = Object.entries({ ...(method === 'GET' && { timeout: '8s' }), ...parameters })
+    .flatMap(([name, value]) => [value].flat().map(each => [name, each]));
   const response = await fetch(path + '?' + new URLSearchParams(query), {
     method,
     body,
@@ -95,38 +127,23 @@ export async function send(path, parameters = {}, method = 'GET', body = undefin
       ...(body && { 'Content-Type': 'application/json' }),
     },
     signal: signal ?? AbortSignal.timeout(method === 'GET' ? 10_000 : 40_000),
+  }).catch(error => {
+    throw new Error(error.name === 'TimeoutError' ? 'The node has not answered in time.' : 'The connection to the node has failed.');
   });
-  if (method !== 'GET') state.changes++;
   if (response.ok) return response;
+  const { status } = response;
   const failure = await response.json().catch(() => null);
-  throw Object.assign(new Error(failure?.message ?? 'HTTP ' + response.status), { status: response.status });
+  throw Object.assign(new Error('HTTP ' + status), { outcome: status < 500 ? 'DEFINITE' : 'UNKNOWN' }, failure, { status });
 }
 
+/** Like send, and returns the parsed body. A list that the node has stopped searching gets the member `after`. */
 export async function call(...request) {
   const response = await send(...request);
   const body = await response.text().then(text => JSON.parse(text, exact)).catch(() => null);
-  if (!body) throw Object.assign(new Error('HTTP ' + response.status), { status: response.status });
+  if (!body) throw new Error('The answer of the node is incomplete.');
+  if (request[0] === 'node') state.minority = response.headers.has('Muster-Minority');
+  if (response.headers.has('Muster-After')) body.after = decodeURIComponent(response.headers.get('Muster-After'));
   return body;
-}
-
-/** Buttons for an administrator. Each is [label, route, parameters, question], or a button; falsy ones are left out.
- * A question is a text, or a function that fetches one. */
-export function actions(...list) {
-  const offered = list.filter(each => each && state.node.admin);
-  return element('span', 'actions', ...offered.map(each => Array.isArray(each) ? action(...each) : each));
-}
-
-function action(label, path, parameters, question) {
-  return Object.assign(button(label, '', async () => {
-    try {
-      if (question && !confirm(typeof question === 'function' ? await question() : question)) return;
-    } catch (error) {
-      return banner('notice', `${label}: ${error.message}`);
-    }
-    const outcome = await call(path, parameters, 'POST').then(() => 'done', error => error.message);
-    banner('notice', `${label}: ${outcome}`);
-    refresh();
-  }), { value: JSON.stringify(parameters) });
 }
 
 export function banner(id, text) {
@@ -134,9 +151,14 @@ export function banner(id, text) {
   byId(id).hidden = !text;
 }
 
-// One refresh runs at a time, so that an old response cannot replace a newer one.
+// One refresh runs at a time, so that an old response cannot replace a newer one. At most one more waits for it.
 let drawing = Promise.resolve();
-export const refresh = () => drawing = drawing.then(state.draw);
+let waiting = false;
+export function refresh() {
+  if (!waiting) drawing = drawing.then(() => { waiting = false; return state.draw(); });
+  waiting = true;
+  return drawing;
+}
 
 /** Throws unless a text is JSON. Only plain text gets the advice to use quotes. */
 export function requireJson(name, text) {

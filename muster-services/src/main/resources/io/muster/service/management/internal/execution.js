@@ -1,5 +1,6 @@
 // The page of one execution, at #/workflows/TYPE/KEY.
-import { actions, badge, banner, button, call, element, fact, isJob, refresh, send, show, time } from './common.js';
+import { actions } from './changes.js';
+import { badge, banner, button, call, element, fact, isJob, refresh, send, show, time } from './common.js';
 import { openDialog, pageOf } from './send.js';
 
 const KINDS = { TIMER: 'sleep', SIGNAL: 'wait for', CHILD: 'child', ANY: 'first of', CANCEL: 'cancellation' };
@@ -7,7 +8,9 @@ const TONES = { OK: 'good', FAILED: 'bad', TIMED_OUT: 'bad', PENDING: 'warn', RE
 const STEPS = 200;
 const LISTED = 20;
 const isOpen = run => ['RUNNING', 'WAITING', 'PARKED'].includes(run.state);
-const canRetry = run => ['FAILED', 'PARKED'].includes(run.state);
+const hasFailed = run => ['FAILED', 'PARKED'].includes(run.state);
+/** The node names the actions that can have an effect on a workflow. Those of a job follow from its state. */
+const offers = (run, action) => run.actions?.includes(action) ?? { retry: hasFailed(run), cancel: isOpen(run), delete: !isOpen(run) }[action];
 const present = value => value !== null && value !== undefined;
 const some = (...children) => children.filter(Boolean);
 let page = { hash: null };
@@ -33,19 +36,20 @@ export function repairs(run) {
   const { type, key } = run;
   if (isJob(type)) {
     return [
-      canRetry(run) && ['Retry', 'workflows/retry', { type, key }],
-      isOpen(run) && ['Cancel', 'workflows/cancel', { type, key }, `Cancel ${key}? A running attempt may have had its effect.`],
+      offers(run, 'retry') && ['Retry', 'workflows/retry', { type, key }],
+      offers(run, 'cancel') && ['Cancel', 'workflows/cancel', { type, key }, `Cancel ${key}? A running attempt may have had its effect.`],
     ];
   }
   return [
-    canRetry(run) && retry('Retry', { type, key }),
-    run.state === 'PARKED' && ['Resume', 'workflows/resume', { type, key }],
-    isOpen(run) && ['Cancel', 'workflows/cancel', { type, key }, `Cancel ${key} and run its compensations?`],
-    isOpen(run) && ['Terminate', 'workflows/terminate', { type, key }, `End ${key} without running its compensations?`],
+    offers(run, 'retry') && retry('Retry', { type, key }),
+    offers(run, 'resume') && ['Resume', 'workflows/resume', { type, key }],
+    offers(run, 'cancel') && ['Cancel', 'workflows/cancel', { type, key },
+      run.cancelRequested && run.state !== 'PARKED' ? `Cancel ${key} again, and end its cleanup?` : `Cancel ${key} and run its compensations?`],
+    offers(run, 'terminate') && ['Terminate', 'workflows/terminate', { type, key }, `End ${key} without running its compensations?`],
   ];
 }
 
-export const deletion = ({ type, key, ...run }) => !isOpen(run)
+export const deletion = ({ type, key, ...run }) => offers(run, 'delete')
   && ['Delete', 'workflows/delete', { type, key }, `Delete ${key} and its history permanently, so that its key is free?`];
 
 async function download({ type, key }) {
@@ -66,9 +70,9 @@ function buttons(run) {
     ...repairs(run),
     isOpen(run) && button('Signal…', '', () => openDialog('signal', run)),
     isOpen(run) && button('Request…', '', () => openDialog('request', run)),
-    (!isOpen(run) || run.state === 'PARKED') && ['Restart', 'workflows/restart', { type, key }, `Run all steps of ${key} again?`],
+    offers(run, 'restart') && ['Restart', 'workflows/restart', { type, key }, `Run all steps of ${key} again?`],
     deletion(run),
-    button('Export', '', () => download(run)));
+    offers(run, 'export') && button('Export', '', () => download(run)));
 }
 
 function duration(millis) {
@@ -112,7 +116,8 @@ function row(run, step, axis) {
   const name = step.kind === 'CHILD' && step.key
     ? Object.assign(element('a', 'link', step.name), { href: pageOf({ type: step.name, key: step.key }) }) : step.name;
   const from = { type: run.type, key: run.key, slot: step.slot };
-  const again = canRetry(run) && !isJob(run.type) && !step.replaced && !step.compensation ? [retry('Retry from here', from),
+  // Only an engine that can export a history can also retry from a step.
+  const again = offers(run, 'retry') && offers(run, 'export') && !isJob(run.type) && !step.replaced && !step.compensation ? [retry('Retry from here', from),
     step.key && step.outcome !== 'OK' && retry('Do anew', { ...from, anew: true }, 'A step whose answer was lost has its effect twice. ')] : [];
   return element('div', step.replaced ? 'step replaced' : 'step',
     element('div', 'head', ...some(
@@ -145,12 +150,28 @@ function timeline(run, history) {
   })];
 }
 
+/** Searches for the parent of a child, a part with each refresh. */
+async function findParent({ type, key, child }) {
+  const mine = page;
+  if (!child || mine.parent !== undefined) return;
+  const { executions: [found], cursor } = await call('workflows/parent', { type, key, after: mine.parentCursor ?? '' });
+  Object.assign(mine, { parentCursor: cursor, parent: found ?? (cursor ? undefined : null) });
+  if (cursor) refresh();
+}
+
+function parentLink() {
+  const { parent } = page;
+  if (!parent) return parent === null ? 'not found' : 'searching…';
+  return Object.assign(element('a', 'link', `${parent.type} · ${parent.key}`), { href: pageOf(parent) });
+}
+
 function summary(run, history) {
-  const failed = canRetry(run) && history.findLast(step => !step.replaced && step.outcome === 'FAILED' && run.failure.includes(step.name));
+  const failed = hasFailed(run) && history.findLast(step => !step.replaced && step.outcome === 'FAILED' && run.failure.includes(step.name));
   const root = failed?.failures?.at(-1)?.rootCause;
   return some(
     element('div', 'facts', ...some(
       fact('State', badge(run.state)), run.cancelRequested && isOpen(run) && fact('Cancellation', 'requested'),
+      run.child && fact('Parent', parentLink()),
       ...Object.entries(run.attributes).map(([name, text]) => fact(name, text)),
       run.status && fact('Status', run.status), run.waitingFor && fact(isOpen(run) ? 'Waiting for' : 'Unread', run.waitingFor),
       fact('Started', time(run.started)), fact(isOpen(run) ? 'Updated' : 'Ended', time(run.updated)),
@@ -190,6 +211,7 @@ export async function execution() {
   }
   try {
     const [run, history] = await Promise.all([call('workflows/execution', wanted), call('workflows/history', wanted)]);
+    await findParent(run);
     show('execution-title', element('span', '', `${run.type} · ${run.key}`), buttons(run));
     show('execution-info', ...summary(run, history));
     show('history', ...timeline(run, history));

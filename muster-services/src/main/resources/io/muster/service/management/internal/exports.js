@@ -59,7 +59,6 @@ export function askExport(name, parameters) {
   ask(`Export ${name}`, 'Export', [{ name: 'values', label: 'Sensitive values', options: ['masked', 'unmasked'] }], ({ values }) => {
     if (running) throw new Error('Another export is running. Wait for its end, or stop it.');
     download(name + '.jsonl', { ...parameters, unmasked: values === 'unmasked' });
-    return { notice: '' };
   });
 }
 

@@ -1,9 +1,13 @@
-// The dialog for a change that needs a few values.
+// The dialogs for changes that need a few values.
+import { describe } from './changes.js';
 import { banner, byId, element, refresh, requireJson } from './common.js';
 
-function control({ name, value = '', hint = '', options, json }) {
+/** Each opening of a dialog, by the dialog's id. The elements are shared, so an answer must check that they are still its own. */
+const openings = new Map();
+
+function control({ name, value = '', hint = '', options, json, readOnly = false }) {
   const made = options ? element('select', '', ...options.map(each => element('option', '', each)))
-    : Object.assign(element(json ? 'textarea' : 'input', ''), { placeholder: hint, spellcheck: false });
+    : Object.assign(element(json ? 'textarea' : 'input', ''), { placeholder: hint, spellcheck: false, readOnly });
   if (json) made.rows = Math.min(12, String(value).split('\n').length + 1);
   return Object.assign(made, { name, value: value || (options?.[0] ?? '') });
 }
@@ -15,27 +19,52 @@ export function inputBody(text) {
   return `{"input":${text}}`;
 }
 
-/** Shows fields of the form { name, label, value, hint, options, json }, and stays open if submit fails. It may return { notice }. */
-export function ask(title, action, fields, submit) {
-  const controls = fields.map(control);
-  byId('ask-title').textContent = title;
-  byId('ask-submit').textContent = action;
-  byId('ask-fields').replaceChildren(...fields.map((field, i) => element('label', field.json ? 'wide' : '', field.label, controls[i])));
-  banner('ask-outcome', '');
-  byId('ask-form').onsubmit = async event => {
+/** Returns whether a dialog is open. One that has waited for its data must not replace it. */
+export const isAsking = () => !!document.querySelector('dialog[open]');
+
+/**
+ * Opens the dialog with an id. `submit` returns the outcome of its change, or nothing, and throws for bad input. The dialog
+ * closes once the change is done, unless the outcome has `stays`. If it is still open then, the outcome's `next` runs.
+ */
+export function open(id, label, submit) {
+  const mine = {};
+  const say = (text, tone = '') => {
+    banner(id + '-outcome', text);
+    byId(id + '-outcome').className = tone;
+  };
+  openings.set(id, mine);
+  say('');
+  byId(id + '-submit').textContent = label;
+  byId(id + '-submit').disabled = false;
+  byId(id + '-form').onsubmit = async event => {
     event.preventDefault();
-    byId('ask-submit').disabled = true;
-    try {
-      const outcome = await submit(Object.fromEntries(controls.map(each => [each.name, each.value.trim()])));
-      byId('ask').close();
-      banner('notice', outcome?.notice ?? `${action}: done`);
-    } catch (error) {
-      banner('ask-outcome', error.message);
+    if (mine.waits) return;
+    mine.waits = true;
+    say('Waiting for the answer…');
+    const outcome = await submit().catch(error => ({ kind: 'refused', reason: error.message }));
+    mine.waits = false;
+    const own = openings.get(id) === mine && byId(id).open;
+    const text = outcome ? describe(label, outcome) : '';
+    if (own && outcome && (outcome.kind !== 'done' || outcome.stays)) {
+      say(text, { done: 'good', nothing: '' }[outcome.kind] ?? 'bad');
+    } else {
+      if (own) byId(id).close();
+      banner('notice', text);
     }
-    byId('ask-submit').disabled = false;
+    if (own) outcome?.next?.();
     refresh();
   };
-  byId('ask').showModal();
+  byId(id + '-close').onclick = () => byId(id).close();
+  byId(id).showModal();
+}
+
+/** Opens a dialog with fields of the form { name, label, value, hint, options, json, readOnly }. `submit` gets their values. */
+export function ask(title, label, fields, submit) {
+  if (isAsking()) return;
+  const controls = fields.map(control);
+  byId('ask-title').textContent = title;
+  byId('ask-fields').replaceChildren(...fields.map((field, i) => element('label', field.json ? 'wide' : '', field.label, controls[i])));
+  open('ask', label, async () => submit(Object.fromEntries(controls.map(each => [each.name, each.value.trim()]))));
 }
 
 /** Returns the values that differ from those shown, so that a change keeps what others have set meanwhile. */
@@ -49,5 +78,3 @@ export const QUEUE_FIELDS = [
   { name: 'queueKey', label: 'Queue key', hint: 'a tenant' },
   { name: 'priority', label: 'Priority', hint: '0' },
 ];
-
-byId('ask-close').onclick = () => byId('ask').close();

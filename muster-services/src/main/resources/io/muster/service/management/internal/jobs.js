@@ -1,55 +1,27 @@
 // The jobs: their kinds, and a list with a search.
 import { closePreview, preview } from './bulk.js';
-import { PAGE, actions, badge, button, byId, call, element, isJob, pager, refresh, show, state, table, time } from './common.js';
+import { actions, change } from './changes.js';
+import { PAGE, badge, banner, button, byId, call, element, isJob, pager, refresh, show, state, table, time } from './common.js';
 import { deletion, repairs } from './execution.js';
+import { Filter, offer } from './filter.js';
 import { QUEUE_FIELDS, ask, inputBody } from './form.js';
 import { Selection, offerCauses } from './selection.js';
-import { attributesOf, pageOf } from './send.js';
+import { pageOf } from './send.js';
 import { showMatching } from './workflows.js';
 
-const input = name => byId('job-' + name);
 const nameOf = type => type.replace(/^job:/, '');
 const selection = new Selection(job => `${job.type}/${job.key}`, job => [...repairs(job), deletion(job)]);
-let filter = read();
+const filter = new Filter('job', 'jobs', closePreview);
 let search = { id: null };
-
-function read() {
-  return {
-    text: input('text').value.trim(), key: input('key').value.trim(), type: input('type').value, state: input('state').value,
-    attribute: attributesOf(input('attributes').value), cause: input('cause').value,
-  };
-}
-
-function changeFilter() {
-  filter = read();
-  state.after.jobs = '';
-  closePreview();
-  refresh();
-}
-
-function offerTypes(types, chosen) {
-  show('job-type', ...['', ...new Set([...types, chosen].filter(Boolean))]
-    .map(value => Object.assign(element('option', '', nameOf(value) || 'Any'), { value })));
-  input('type').value = chosen;
-}
 
 /** Opens the list of jobs or that of workflows, whichever has a type. The filter is that of showMatching. */
 export function showExecutions(wanted, listOf = wanted.type) {
   if (!isJob(listOf)) return showMatching(wanted);
-  const { type = '', state: chosen = '', attribute = '', cause = '' } = wanted;
-  input('filter').reset();
-  offerTypes([], type);
-  input('state').value = chosen;
-  input('attributes').value = attribute;
-  offerCauses('job-cause', [], cause);
-  changeFilter();
-  filter.attribute = attribute ? [attribute] : [];
+  filter.set(wanted);
   location.hash = '#/jobs';
 }
 
 function enqueue({ type, argument }) {
-  // A second press after a timeout then enqueues nothing twice.
-  const key = 'dashboard-' + crypto.getRandomValues(new Uint32Array(3)).join('-');
   ask('Enqueue ' + type, 'Enqueue', [
     { name: 'input', label: `Argument as JSON (${argument})`, json: true },
     { name: 'key', label: 'Key', hint: 'a new one' },
@@ -57,8 +29,20 @@ function enqueue({ type, argument }) {
     { name: 'delay', label: 'Delay', hint: '10m' },
     { name: 'startAt', label: 'Or at', hint: '2026-01-31T12:00:00Z' },
   ], async ({ input, ...given }) => {
-    location.hash = pageOf(await call('jobs/enqueue', { ...given, type, key: given.key || key }, 'POST', inputBody(input)));
+    const outcome = await change({ label: 'Enqueue', path: 'jobs/enqueue', parameters: { ...given, type }, body: inputBody(input), keyName: 'key' });
+    return { ...outcome, next: () => { if (outcome.kind === 'done') location.hash = pageOf(outcome.answer); } };
   });
+}
+
+/** Returns the filter of an action on all matches, or null. It has no texts, and without a kind it would reach workflows too. */
+function bulkFilter() {
+  const { text, key, ...rest } = filter.read();
+  return rest.type && !text && !key ? rest : null;
+}
+
+function previewMatching(action) {
+  if (bulkFilter()) preview('job-bulk', action, bulkFilter());
+  else banner('notice', `"${action} matching" needs a kind, and takes no text. Select the rows instead.`);
 }
 
 /**
@@ -67,7 +51,7 @@ function enqueue({ type, argument }) {
  * A change from this page ends the pause.
  */
 async function find() {
-  const parameters = { ...filter, after: state.after.jobs ?? '' };
+  const parameters = { ...filter.read(), after: state.after.jobs ?? '' };
   const id = JSON.stringify(parameters);
   if (search.id !== id) search = { id, pass: null, shown: null, due: 0 };
   const mine = search;
@@ -116,21 +100,16 @@ function showKinds([kinds, missing, problems]) {
     Failed: job => count(job.type, job.failed, 'FAILED', 'bad'),
     '': job => actions(job.argument && button('Enqueue…', '', () => enqueue(job))),
   }));
-  offerTypes(kinds.map(kind => kind.type), filter.type);
+  offer('job-type', kinds.map(kind => kind.type), nameOf);
   offerCauses('job-cause', problems.filter(({ kind, subject }) => ['failed-work', 'parked-work'].includes(kind)
-    && isJob(subject) && [subject, ''].includes(filter.type)), filter.cause);
+    && isJob(subject) && [subject, ''].includes(filter.read().type)));
 }
 
 export async function jobs() {
-  input('text-label').hidden = !state.node.admin;
-  // An action on all matches has no filter for texts, and without a kind it would reach workflows too.
-  const { text, key, ...rest } = filter;
-  show('job-bulk-actions', actions(...['Retry', 'Cancel'].map(action => rest.type && !text && !key
-    && Object.assign(button(action + ' matching…', '', () => preview('job-bulk', action, rest)), { value: JSON.stringify(rest) }))));
+  byId('job-text-label').hidden = !state.node.admin;
+  if (!state.node.admin) byId('job-text').value = '';
+  show('job-bulk-actions', actions(...['Retry', 'Cancel'].map(action => bulkFilter() && button(action + ' matching…', '', () => previewMatching(action)))));
   await Promise.all([
     Promise.all([call('jobs'), call('jobs/missing'), call('problems')]).then(showKinds),
-    find().then(showRows, error => { show('job-rows'); throw error; })]);
+    find().then(showRows, error => { if (error.status === 400) show('job-rows'); throw error; })]);
 }
-
-input('filter').onchange = changeFilter;
-input('filter').onsubmit = event => event.preventDefault();

@@ -1,10 +1,12 @@
 // The dead letters of entities and of the outbox.
-import { PAGE, actions, byId, call, element, fact, pager, refresh, show, state, table, time } from './common.js';
+import { actions } from './changes.js';
+import { PAGE, call, element, fact, pager, show, state, table, time } from './common.js';
+import { Filter } from './filter.js';
 import { Selection, offerCauses } from './selection.js';
 
 const LISTS = {
   'dead-letters': {
-    path: 'dead-letters', prefix: 'letter', kind: 'entity-dead-letters',
+    path: 'dead-letters', prefix: 'letter', kind: 'entity-dead-letters', filter: new Filter('letter', 'dead-letters'),
     selection: new Selection(letter => letter.messageId, ({ messageId: id }) => [
       ['Requeue', 'dead-letters/requeue', { id }], ['Drop', 'dead-letters/drop', { id }, 'Delete this message permanently?']]),
     columns: {
@@ -16,7 +18,7 @@ const LISTS = {
     },
   },
   outbox: {
-    path: 'outbox/dead-letters', prefix: 'outbox', kind: 'outbox-dead-letters',
+    path: 'outbox/dead-letters', prefix: 'outbox', kind: 'outbox-dead-letters', filter: new Filter('outbox', 'outbox'),
     selection: new Selection(row => row.id, ({ id }) => [
       ['Retry', 'outbox/retry', { id }],
       ['Drop', 'outbox/drop', { id }, 'Delete this row permanently, and relay the later rows of its transaction?']]),
@@ -31,24 +33,23 @@ const LISTS = {
 
 /** Opens a view with the dead letters that have a cause, or with all for the empty string. */
 export function showLetters(view, cause) {
-  LISTS[view].cause = cause;
-  state.after[view] = '';
+  LISTS[view].filter.set({ cause });
   location.hash = '#/' + view;
-  refresh();
 }
 
 async function list(view) {
-  const { path, prefix, kind, selection, columns, cause = '' } = LISTS[view];
+  const { path, prefix, kind, selection, columns, filter } = LISTS[view];
+  const { cause } = filter.read();
   const [letters, problems] = await Promise.all([call(path, { after: state.after[view] ?? '', limit: PAGE, cause }), call('problems')]);
-  offerCauses(prefix + '-cause', problems.filter(problem => problem.kind === kind), LISTS[view].cause ?? '');
+  offerCauses(prefix + '-cause', problems.filter(problem => problem.kind === kind));
   const boxes = selection.column(letters);
   show(prefix + '-selection', selection.bar());
-  show(prefix + '-list', table(letters, `There are no dead letters${cause && ' with this cause'}.`, {
+  show(prefix + '-list', table(letters, `There are no dead letters${cause && ' with this cause'}${letters.after ? ' on this page' : ''}.`, {
     ...boxes,
     ...columns,
     Failure: letter => letter.failure,
     '': letter => actions(...selection.offers(letter)),
-  }), pager(view, letters[PAGE - 1] && selection.idOf(letters[PAGE - 1])));
+  }), pager(view, letters.after ?? (letters[PAGE - 1] && selection.idOf(letters[PAGE - 1]))));
 }
 
 export const deadLetters = () => list('dead-letters');
@@ -59,7 +60,3 @@ export async function outbox() {
   show('outbox-facts', fact('Rows in the table', figure('rows')), fact('Dead letters', figure('dead_letters')),
     fact('Oldest due row', figure('oldest_seconds', ' s')), fact('Relayed by this node', figure('relayed_total')));
 }
-
-Object.entries(LISTS).forEach(([view, { prefix }]) => {
-  byId(prefix + '-cause').onchange = ({ target }) => showLetters(view, target.value);
-});

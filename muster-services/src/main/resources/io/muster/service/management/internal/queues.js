@@ -1,5 +1,6 @@
 // The queues, with their load and their limits.
-import { actions, badge, banner, button, call, element, show, table } from './common.js';
+import { actions, change } from './changes.js';
+import { badge, banner, button, call, element, show, table } from './common.js';
 import { ask, changes } from './form.js';
 
 function age(seconds) {
@@ -22,7 +23,7 @@ async function changeLimits(name) {
   if (!queue) return;
   const fields = limitFields(queue);
   ask('Limits of ' + name, 'Save', fields,
-    values => call('queues/limits', { name, create: !queue.declared, ...changes(fields, values) }, 'POST'));
+    values => change({ label: 'Limits', path: 'queues/limits', parameters: { name, create: !queue.declared, ...changes(fields, values) } }));
 }
 
 export async function queues() {
@@ -36,10 +37,10 @@ export async function queues() {
     'For each key': queue => limit(queue.keyConcurrency, queue.keyRate),
     Capacity: queue => queue.declared ? queue.capacity.toLocaleString() : null,
     'Set by': queue => queue.declared ? element('span', queue.overridden ? 'accent' : 'muted', queue.overridden ? 'operator' : 'configuration') : null,
-    '': ({ name, declared, paused, overridden, waiting, running }) => actions(
+    '': ({ name, declared, configured, paused, overridden, waiting, running }) => actions(
       declared && (paused ? ['Resume', 'queues/resume', { name }] : ['Pause', 'queues/pause', { name }]),
       button('Limits…', '', () => changeLimits(name)),
       overridden && ['Reset', 'queues/reset', { name }, `Return to the configured limits of ${name}?`],
-      waiting + running === 0 && ['Delete', 'queues/delete', { name }, `Delete the queue ${name}?`]),
+      !configured && waiting + running === 0 && ['Delete', 'queues/delete', { name }, `Delete the queue ${name}?`]),
   }));
 }

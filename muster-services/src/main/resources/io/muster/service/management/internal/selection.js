@@ -1,25 +1,14 @@
 // What lists of failures share: the choice of a cause, and actions on the selected rows.
-import { actions, banner, button, byId, call, element, refresh, show, state } from './common.js';
+import { actions, changeInTurn } from './changes.js';
+import { banner, button, element, refresh, state } from './common.js';
+import { offer } from './filter.js';
 
 export const OTHER_CAUSES = 'not examined';
 const QUESTIONS = 5;
 
 /** Offers the causes of some problems in a select element, and keeps the chosen one. */
-export function offerCauses(id, problems, chosen) {
-  const causes = new Set([...problems.map(problem => problem.cause), chosen]);
-  ['', OTHER_CAUSES].forEach(each => causes.delete(each));
-  show(id, ...['', ...[...causes].sort()].map(value => Object.assign(element('option', '', value || 'Any'), { value })));
-  byId(id).value = chosen;
-}
-
-/** Sends a change, and waits while the node limits the rate of changes. Returns the refusal, or null. */
-async function change(path, parameters, stopped) {
-  while (!stopped()) {
-    const error = await call(path, parameters, 'POST').then(() => null, failure => failure);
-    if (error?.status !== 429) return error;
-    await new Promise(resume => setTimeout(resume, 1000));
-  }
-  return new Error('stopped');
+export function offerCauses(id, problems) {
+  offer(id, problems.map(problem => problem.cause).filter(cause => cause !== OTHER_CAUSES));
 }
 
 /** The selected rows of the shown page. Each row offers actions in the form that `actions` takes. */
@@ -69,17 +58,21 @@ export class Selection {
     const questions = await Promise.all(changes.slice(0, QUESTIONS).map(([, , , question]) =>
       typeof question === 'function' ? question().catch(error => error.message) : question));
     if (confirm([`${label} ${changes.length} of the selected rows?`, ...new Set(questions.filter(Boolean))].join('\n\n'))) {
-      const refusals = [];
-      let done = 0;
+      const counts = { done: 0, nothing: 0, refused: 0, unknown: 0 };
+      let reason = '';
       for (const [, path, parameters] of changes) {
-        banner('notice', `${label}: ${done} of ${changes.length}…`);
-        const error = await change(path, parameters, () => mine.stopped);
-        if (error && mine.stopped) break;
-        if (error) refusals.push(error.message); else done++;
-        // Only a refusal concerns one row. Any other failure would also hit the next.
-        if (error && ![404, 409, 410].includes(error.status)) break;
+        banner('notice', `${label}: ${counts.done} of ${changes.length}…`);
+        const outcome = await changeInTurn({ label, path, parameters }, () => mine.stopped);
+        if (!outcome) break;
+        counts[outcome.kind]++;
+        reason = outcome.answer ? reason : outcome.reason;
+        // Only these refusals concern one row. Any other failure would also hit the next.
+        if (!outcome.answer && ![404, 409, 410].includes(outcome.error?.status)) break;
       }
-      banner('notice', `${label}: ${done} of ${changes.length} done${refusals.length ? `, ${refusals.length} failed. ${refusals.at(-1)}` : ''}`);
+      banner('notice', [
+        `${label}: ${counts.done} of ${changes.length} done`, counts.nothing && `${counts.nothing} with nothing to do`,
+        counts.refused && `${counts.refused} refused`, counts.unknown && `${counts.unknown} more may have changed`,
+      ].filter(Boolean).join(', ') + (reason && '. ' + reason));
       this.#chosen.clear();
     }
     this.#running = null;

@@ -1,10 +1,13 @@
 // The stored schedules: their list, and the details of one.
-import { PAGE, actions, badge, banner, button, byId, call, element, fact, link, pager, refresh, show, state, table, time } from './common.js';
+import { actions, change } from './changes.js';
+import { PAGE, badge, banner, button, byId, call, element, fact, link, pager, refresh, show, state, table, time } from './common.js';
+import { Filter } from './filter.js';
 import { QUEUE_FIELDS, ask, changes, inputBody } from './form.js';
 import { showExecutions } from './jobs.js';
 import { pageOf } from './send.js';
 
 const INSTANT = '2026-01-31T12:00:00Z';
+const filter = new Filter('stored', 'stored');
 let selected = null;
 
 /** Turns an ISO duration, such as PT1H30M, into one that the API reads, such as 90m. */
@@ -36,22 +39,22 @@ async function put() {
     { name: 'input', label: 'Argument as JSON', json: true },
     ...timeFields(), ...QUEUE_FIELDS,
   ], async ({ input, ...given }) => {
-    await call('stored-schedules/put', given, 'POST', inputBody(input));
-    selected = given.name;
+    const outcome = await change({ label: 'Store', path: 'stored-schedules/put', parameters: given, body: inputBody(input) });
+    return { ...outcome, next: () => { if (outcome.kind === 'done') selected = given.name; } };
   });
 }
 
 function reschedule({ name, schedule }) {
   const fields = timeFields(schedule);
   ask('Times of ' + name, 'Reschedule', fields,
-    values => call('stored-schedules/reschedule', { name, ...changes(fields, values) }, 'POST'));
+    values => change({ label: 'Reschedule', path: 'stored-schedules/reschedule', parameters: { name, ...changes(fields, values) } }));
 }
 
 function backfill(name) {
   ask('Start the past occurrences of ' + name, 'Backfill', [
     { name: 'from', label: 'From', hint: INSTANT },
     { name: 'to', label: 'To', value: new Date().toISOString() },
-  ], values => call('stored-schedules/backfill', { name, ...values }, 'POST'));
+  ], values => change({ label: 'Backfill', path: 'stored-schedules/backfill', parameters: { name, ...values } }));
 }
 
 const stateOf = status => badge(status.paused ? 'paused' : status.backfillUntil ? 'backfilling' : status.next ? 'active' : 'ended');
@@ -84,7 +87,7 @@ async function details() {
 export async function storedSchedules() {
   show('stored-put', actions(button('Create…', '', put)));
   const [page] = await Promise.all([
-    call('stored-schedules', { prefix: byId('stored-prefix').value, after: state.after.stored ?? '', limit: PAGE }), details()]);
+    call('stored-schedules', { ...filter.read(), after: state.after.stored ?? '', limit: PAGE }), details()]);
   show('stored-list', table(page, 'No stored schedule matches.', {
     Name: ({ name }) => link(name, () => { selected = name; refresh().then(() => byId('stored').scrollIntoView({ block: 'nearest' })); }),
     Times: status => times(status.schedule),
@@ -93,8 +96,8 @@ export async function storedSchedules() {
     Next: status => time(status.next),
     Started: status => status.started.toLocaleString(),
     History: executionsOf,
-    '': ({ name, paused }) => actions(paused ? ['Resume', 'stored-schedules/resume', { name }] : ['Pause', 'stored-schedules/pause', { name }]),
+    '': ({ name, paused, running }) => actions(
+      paused ? ['Resume', 'stored-schedules/resume', { name }] : ['Pause', 'stored-schedules/pause', { name }],
+      !running && ['Run now', 'stored-schedules/trigger', { name }]),
   }), pager('stored', page[PAGE - 1]?.name));
 }
-
-byId('stored-prefix').oninput = () => { state.after.stored = ''; refresh(); };

@@ -1,30 +1,14 @@
 // The list of the executions of workflows, with their counts and a search.
-import { PAGE, actions, badge, button, byId, call, element, isJob, pager, refresh, show, state, table, time } from './common.js';
 import { closePreview, preview } from './bulk.js';
+import { actions } from './changes.js';
+import { PAGE, badge, banner, button, byId, call, element, isJob, pager, show, state, table, time } from './common.js';
 import { deletion, repairs } from './execution.js';
+import { Filter } from './filter.js';
 import { Selection, offerCauses } from './selection.js';
-import { attributesOf, openDialog, pageOf } from './send.js';
+import { openDialog, pageOf } from './send.js';
 
-const input = name => byId('workflow-' + name);
 const selection = new Selection(run => `${run.type}/${run.key}`, run => [...repairs(run), deletion(run)]);
-let filter = read();
-
-function read() {
-  const instant = name => input(name).value && new Date(input(name).value).toISOString();
-  return {
-    type: input('type').value.trim(), state: input('state').value, attribute: attributesOf(input('attributes').value),
-    since: instant('since'), before: instant('before'), cause: input('cause').value,
-  };
-}
-
-function changeFilter() {
-  // The list by key has no filter for attributes, times or causes.
-  ['attributes', 'since', 'before', 'cause'].forEach(name => { input(name).disabled = !!input('prefix').value; });
-  filter = read();
-  state.after.workflows = '';
-  closePreview();
-  refresh();
-}
+const filter = new Filter('workflow', 'workflows', closePreview);
 
 function showCounts(counts) {
   const types = [...new Set(counts.map(count => count.type))].filter(type => !isJob(type));
@@ -37,34 +21,38 @@ function showCounts(counts) {
 }
 
 function showCauses(problems) {
-  const kinds = (filter.state ? [filter.state] : ['FAILED', 'PARKED']).map(each => each.toLowerCase() + '-work');
-  offerCauses('workflow-cause', problems.filter(({ kind, subject }) => kinds.includes(kind)
-    && (filter.type ? subject === filter.type : !isJob(subject))), filter.cause);
+  const { type, state: wanted } = filter.read();
+  const kinds = (wanted ? [wanted] : ['FAILED', 'PARKED']).map(each => each.toLowerCase() + '-work');
+  offerCauses('workflow-cause', problems.filter(({ kind, subject }) => kinds.includes(kind) && (type ? subject === type : !isJob(subject))));
 }
 
-/** Opens this view with a filter. An attribute is one name=value, which may contain commas. */
-export function showMatching({ type = '', state: wanted = '', attribute = '', cause = '' }) {
-  byId('workflow-filter').reset();
-  input('type').value = type;
-  input('state').value = wanted;
-  input('attributes').value = attribute;
-  offerCauses('workflow-cause', [], cause);
-  changeFilter();
-  filter.attribute = attribute ? [attribute] : [];
+/** Opens this view with a filter of the form { type, state, attribute, cause }. */
+export function showMatching(wanted) {
+  filter.set(wanted);
   location.hash = '#/workflows';
 }
 
 /** Jobs have their own view, so only a job's type selects them here. */
-const selected = () => ({ ...filter, withoutJobs: !filter.type });
+function selected() {
+  const { prefix, ...rest } = filter.read();
+  return { prefix, search: { ...rest, withoutJobs: !rest.type } };
+}
+
+function previewMatching(action) {
+  const { prefix, search } = selected();
+  if (prefix) banner('notice', `"${action} matching" takes no start of a key. Select the rows instead.`);
+  else preview('bulk', action, search);
+}
 
 export async function workflows() {
-  const prefix = input('prefix').value;
+  const { prefix, search } = selected();
   const paging = { after: state.after.workflows ?? '', limit: PAGE };
+  // The list by key has no filter for attributes, times or causes.
+  ['attributes', 'since', 'before', 'cause'].forEach(name => { byId('workflow-' + name).disabled = !!prefix; });
   show('workflow-start', actions(button('Start…', '', () => openDialog('start'))));
-  show('bulk-actions', actions(...(prefix ? [] : ['Retry', 'Cancel', 'Terminate']
-    .map(action => button(action + ' matching…', '', () => preview('bulk', action, selected()))))));
+  show('bulk-actions', actions(...['Retry', 'Cancel', 'Terminate'].map(action => !prefix && button(action + ' matching…', '', () => previewMatching(action)))));
   const [page] = await Promise.all([
-    prefix ? call('workflows', { type: filter.type, state: filter.state, prefix, ...paging }) : call('workflows/search', { ...selected(), ...paging }),
+    prefix ? call('workflows', { type: search.type, state: search.state, prefix, ...paging }) : call('workflows/search', { ...search, ...paging }),
     call('workflows/counts').then(showCounts), call('problems').then(showCauses)]).catch(error => { if (error.status === 400) show('executions'); throw error; });
   const boxes = selection.column(page.executions);
   show('execution-selection', selection.bar());
@@ -79,6 +67,3 @@ export async function workflows() {
     '': run => actions(...repairs(run)),
   }), pager('workflows', page.cursor));
 }
-
-byId('workflow-filter').onchange = changeFilter;
-byId('workflow-filter').onsubmit = event => event.preventDefault();
