@@ -23,6 +23,12 @@ import org.junit.jupiter.api.Assumptions;
 
 /** Headless Chromium with a fresh profile, driven through WebDriver on loopback. */
 final class Browser implements AutoCloseable {
+    /** The codes of keys in WebDriver. */
+    static final String TAB = Character.toString(0xE004);
+
+    static final String ENTER = Character.toString(0xE007);
+    static final String ESCAPE = Character.toString(0xE00C);
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final FreePort port;
@@ -64,6 +70,8 @@ final class Browser implements AutoCloseable {
                                     Map.of(
                                             "goog:chromeOptions",
                                             Map.of("binary", chromium, "args", flags),
+                                            "acceptInsecureCerts",
+                                            true,
                                             "goog:loggingPrefs",
                                             Map.of("browser", "SEVERE")))));
             session = "/" + ((Map<?, ?>) made).get("sessionId");
@@ -142,10 +150,67 @@ final class Browser implements AutoCloseable {
                 text);
     }
 
+    /** Returns the visible text of the first element that a selector matches. */
+    String text(String selector) {
+        return (String) run("return document.querySelector(arguments[0]).innerText", selector);
+    }
+
+    void await(String condition) {
+        TestCluster.until(condition, () -> Boolean.TRUE.equals(run("return " + condition)));
+    }
+
+    void devTools(String command, Map<String, ?> parameters) {
+        post("/goog/cdp/execute", Map.of("cmd", command, "params", parameters));
+    }
+
+    /** Returns the position of the middle of an element in the viewport. */
+    List<?> locate(String selector, String text) {
+        awaitText(selector, text);
+        return (List<?>) run(
+                "const e = [...document.querySelectorAll(arguments[0])].find(e => e.textContent.includes(arguments[1]));"
+                        + "e.scrollIntoView({block: 'nearest'}); const box = e.getBoundingClientRect();"
+                        + "return [box.x + box.width / 2, box.y + box.height / 2]",
+                selector,
+                text);
+    }
+
+    /** Presses or releases the mouse button. The second click of a double click has the count 2. */
+    void mouse(String type, List<?> at, int count) {
+        devTools(
+                "Input.dispatchMouseEvent",
+                Map.of("type", type, "x", at.getFirst(), "y", at.getLast(), "button", "left", "clickCount", count));
+    }
+
+    void clickAt(List<?> at, int count) {
+        mouse("mousePressed", at, count);
+        mouse("mouseReleased", at, count);
+    }
+
+    /** Presses a key for each character, in the element that has the focus. */
+    void press(String keys) {
+        List<Map<String, String>> strokes = keys.chars()
+                .mapToObj(Character::toString)
+                .flatMap(key -> Stream.of("keyDown", "keyUp").map(type -> Map.of("type", type, "value", key)))
+                .toList();
+        post("/actions", Map.of("actions", List.of(Map.of("type", "key", "id", "keyboard", "actions", strokes))));
+    }
+
+    /** Presses Tab until an element has the focus. */
+    void tabTo(String selector, String text) {
+        awaitText(selector, text);
+        TestCluster.until("Tab reaches " + selector + " " + text, () -> {
+            press(TAB);
+            return Boolean.TRUE.equals(run(
+                    "const e = document.activeElement; return e.matches(arguments[0]) && e.textContent.includes(arguments[1])",
+                    selector,
+                    text));
+        });
+    }
+
     /** Sets the size of the viewport, which can be narrower than a window. */
     void resize(int width, int height) {
         Map<String, ?> size = Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false);
-        post("/goog/cdp/execute", Map.of("cmd", "Emulation.setDeviceMetricsOverride", "params", size));
+        devTools("Emulation.setDeviceMetricsOverride", size);
     }
 
     void screenshot(String name) throws IOException {

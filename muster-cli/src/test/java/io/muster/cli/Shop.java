@@ -25,6 +25,7 @@ final class Shop {
 
     final List<String> charges = new CopyOnWriteArrayList<>();
     volatile boolean partnerWorks = true;
+    volatile boolean releaseWorks = true;
     private final Workflows workflows;
 
     public record Cart(
@@ -84,7 +85,11 @@ final class Shop {
                     }
 
                     @Override
-                    public void release(String reservation) {}
+                    public void release(String reservation) {
+                        if (!releaseWorks) {
+                            throw new IllegalStateException("the warehouse is closed");
+                        }
+                    }
                 },
                 name -> twice);
         Payments payments = registry.activities(Payments.class, cart -> charge(activity), name -> twice);

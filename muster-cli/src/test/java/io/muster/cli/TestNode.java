@@ -63,8 +63,22 @@ final class TestNode implements AutoCloseable {
 
     final Services services;
     final Entities<Mailer> mailers;
+
+    /** Decides what becomes of each request, so that a test can delay it or lose its answer. */
+    volatile Interference interference = Interference.NONE;
+
+    final ManagementApi api;
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    /** Stands between the network and the API. */
+    interface Interference {
+        Interference NONE = (request, api) -> api.handle(request);
+
+        /** Returns the response to send, or null to break the connection off within the response. */
+        @Nullable
+        ApiResponse handle(ApiRequest request, ManagementApi api);
+    }
 
     public record Add(String item, long amount) {}
 
@@ -133,7 +147,7 @@ final class TestNode implements AutoCloseable {
         MusterNode.Builder builder = MusterNode.builder().group("default", machine == null ? sum : machine);
         all.forEach(builder::property);
         services = Services.start(builder, enabled.toArray(Service[]::new));
-        ManagementApi api = new ManagementApi(
+        api = new ManagementApi(
                 services, key -> Optional.ofNullable(all.get(key)).map(value -> new Setting(key, value, "test")));
         services.schedules().register("report", Schedule.every(Duration.ofDays(1)), run -> REPORTS.incrementAndGet());
         services.singletons().register("indexer", context -> context.sleep(Duration.ofDays(1)));
@@ -151,9 +165,13 @@ final class TestNode implements AutoCloseable {
                 services.workflowRegistry().activities(Stock.class, TestNode::reserve, name -> ActivityOptions.DEFAULT);
         services.workflowRegistry().register(Order.class, WorkflowOptions.named("order"), () -> new Order(stock));
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), httpPort), 0);
-        server.setExecutor(threads);
-        server.createContext("/muster/", exchange -> answer(api, exchange));
-        server.start();
+        serveOn(server);
+    }
+
+    void serveOn(HttpServer http) {
+        http.setExecutor(threads);
+        http.createContext("/muster/", this::answer);
+        http.start();
     }
 
     /** Runs a node as a process until its input ends. The arguments are the HTTP port and {@code key=value}. */
@@ -168,17 +186,24 @@ final class TestNode implements AutoCloseable {
         node.close();
     }
 
-    private static void answer(ManagementApi api, HttpExchange exchange) throws IOException {
+    private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
             String role = exchange.getRequestHeaders().getFirst("Test-Role");
-            ApiResponse response = api.handle(new ApiRequest(
+            ApiRequest request = new ApiRequest(
                     exchange.getRequestMethod(),
                     exchange.getRequestURI().getPath().substring("/muster/".length()),
                     Objects.toString(exchange.getRequestURI().getRawQuery(), ""),
                     exchange.getRequestHeaders()::getFirst,
                     exchange.getRequestBody(),
                     role == null ? null : "ada",
-                    name -> name.equals(role)));
+                    name -> name.equals(role));
+            ApiResponse response = interference.handle(request, api);
+            if (response == null) {
+                // A browser would repeat a request by itself if a reused connection ended before the headers.
+                exchange.sendResponseHeaders(200, 1000);
+                exchange.getResponseBody().flush();
+                return;
+            }
             response.headers().forEach(exchange.getResponseHeaders()::set);
             exchange.sendResponseHeaders(response.status(), 0);
             response.body().writeTo(exchange.getResponseBody());
