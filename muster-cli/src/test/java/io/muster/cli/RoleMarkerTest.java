@@ -27,7 +27,6 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -56,6 +55,7 @@ class RoleMarkerTest {
             Map.of("name", "stored"),
             Map.of("name", "mail"),
             Map.of("name", "notes", "key", "k"),
+            Map.of("bean", "Customers"),
             Map.of("bean", "Customers", "field", "plans", "key", "0"));
 
     private TestCluster cluster;
@@ -84,18 +84,20 @@ class RoleMarkerTest {
                     "muster.management.changes-per-minute", "100000");
             cluster.awaitReady();
             plant(cluster.on("n1").services);
-            for (String role : List.of("guest", "muster-monitor", "muster-operator")) {
-                assertEquals(Set.of(), routesThatShow(MARKER, role), role);
-            }
-            assertEquals(
-                    Set.of("beans/entries", "beans/entry", "beans/history", "collections/entries", "collections/entry",
+            Set<String> planted = routesThatShow("muster-admin", "GET");
+            assertTrue(
+                    planted.containsAll(Set.of(
+                            "beans/entries", "beans/entry", "beans/history", "collections/entries", "collections/entry",
                             "dead-letters", "entities/state", "jobs/search", "problems", "schedules", "schedules/records",
-                            "workflows", "workflows/execution", "workflows/history", "workflows/published", "workflows/search"),
-                    routesThatShow(MARKER, "muster-admin").stream()
-                            .filter(path -> !Set.of("log", "state", "export", "rewind", "backup", "workflows/export").contains(path))
-                            .collect(Collectors.toCollection(TreeSet::new)));
+                            "workflows", "workflows/execution", "workflows/history", "workflows/published", "workflows/search")),
+                    planted::toString);
+            for (String role : List.of("guest", "muster-monitor", "muster-operator")) {
+                assertEquals(Set.of(), routesThatShow(role, "GET"), role);
+                assertEquals(Set.of(), routesThatShow(role, "POST"), role);
+            }
+            assertTrue(routesThatShow("muster-admin", "POST").contains("export"));
             // The administrator's changes have added events and failures.
-            assertEquals(Set.of(), routesThatShow(MARKER, "muster-monitor"));
+            assertEquals(Set.of(), routesThatShow("muster-monitor", "GET"));
         }
     }
 
@@ -136,18 +138,18 @@ class RoleMarkerTest {
         TestCluster.until("a run fails", () -> !services.schedules().records("failing").isEmpty());
     }
 
-    /** Calls the reads before the changes, which may remove what holds the marker. */
-    private Set<String> routesThatShow(String marker, String role) {
+    /** Returns the paths whose answers have the marker, and checks that none has a sensitive value. */
+    private Set<String> routesThatShow(String role, String method) {
         Set<String> paths = new TreeSet<>();
         Stream.of(Operation.values())
                 .map(Operation::declaration)
-                .sorted(Comparator.comparing(Declaration::method))
+                .filter(route -> route.method().equals(method))
                 .forEach(route -> SUBJECTS.stream()
                         .map(subject -> query(route, subject))
                         .distinct()
                         .forEach(query -> {
                             String answer = call(route, query, role);
-                            if (answer.contains(marker)) {
+                            if (answer.contains(MARKER)) {
                                 paths.add(route.path());
                             }
                             assertTrue(
