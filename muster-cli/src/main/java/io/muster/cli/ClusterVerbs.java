@@ -316,7 +316,14 @@ class ClusterVerbs extends OfflineVerbs {
             all.addAll(client().locks(all.getLast().name()));
         }
         output.table(
-                all, "name", "holder=holders.node", "token=holders.token", "since=holders.since", "permits", "waiters", "shared");
+                all,
+                "name",
+                "holder=holders.node",
+                "token=holders.token",
+                "since=holders.since",
+                "permits",
+                "waiters",
+                "shared");
     }
 
     @Command(name = "backup", description = "Downloads a backup and checks it.")

@@ -56,6 +56,7 @@ final class DeclaredVerb implements Runnable {
                 "waiting for the cluster",
                 () -> cli.client().unwrap(OperationSender.class).value(Map.class, operation.with(values)));
         cli.output.result(
-                answer, Boolean.FALSE.equals(answer.get("changed")) ? "there was nothing to do" : done.formatted(values));
+                answer,
+                Boolean.FALSE.equals(answer.get("changed")) ? "there was nothing to do" : done.formatted(values));
     }
 }

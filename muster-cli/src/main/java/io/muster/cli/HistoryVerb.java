@@ -101,7 +101,11 @@ final class HistoryVerb implements Runnable {
         return new Row(
                 write.index(),
                 write.time(),
-                write.method() + (write.voided() ? " (voided)" : "") + write.repeats().map(index -> " (repeats " + index + ")").orElse(""),
+                write.method()
+                        + (write.voided() ? " (voided)" : "")
+                        + write.repeats()
+                                .map(index -> " (repeats " + index + ")")
+                                .orElse(""),
                 write.calls(),
                 json.length() > ARGUMENTS_MAX ? json.substring(0, ARGUMENTS_MAX) + "..." : json);
     }

@@ -86,11 +86,18 @@ abstract class DashboardCase {
     /** Starts or restarts a node. The fields of this class refer to the node n1, which serves the page. */
     void deploy(String id, String... settings) {
         Stream<String> common = Stream.of(
-                "muster.release", "off", TestNode.COLLECTIONS, "",
-                "muster.queue.mail.concurrency", "20",
-                "muster.management.allow-writes", "true",
-                "muster.management.changes-per-minute", "10000");
-        cluster.deploy(id, new Customers(), Stream.concat(common, Stream.of(settings)).toArray(String[]::new));
+                "muster.release",
+                "off",
+                TestNode.COLLECTIONS,
+                "",
+                "muster.queue.mail.concurrency",
+                "20",
+                "muster.management.allow-writes",
+                "true",
+                "muster.management.changes-per-minute",
+                "10000");
+        cluster.deploy(
+                id, new Customers(), Stream.concat(common, Stream.of(settings)).toArray(String[]::new));
         Post itsPost = Post.on(cluster.on(id).services);
         Shop itsShop = new Shop(cluster.on(id).services);
         if (id.equals("n1")) {
@@ -128,7 +135,9 @@ abstract class DashboardCase {
         services.jobs()
                 .of(Post::send)
                 .enqueueAll(
-                        IntStream.range(0, number).mapToObj(i -> new Post.Letter(tenant + i, 1)).toList(),
+                        IntStream.range(0, number)
+                                .mapToObj(i -> new Post.Letter(tenant + i, 1))
+                                .toList(),
                         Post.Letter::to,
                         letter -> options.withAttribute("tenant", tenant));
     }

@@ -16,12 +16,20 @@ class HistorySearchTest {
     Path directory;
 
     private static void call(TestCluster cluster, String item, int amount, String key) {
-        cluster.muster("beans", "call", "Customers", "apply", "[{\"item\":\"" + item + "\",\"amount\":" + amount + "}]", "--idempotency-key", key);
+        cluster.muster(
+                "beans",
+                "call",
+                "Customers",
+                "apply",
+                "[{\"item\":\"" + item + "\",\"amount\":" + amount + "}]",
+                "--idempotency-key",
+                key);
     }
 
     /** Returns the rows of a search, without the heading. */
     private static List<String> history(TestCluster cluster, String... options) {
-        return cluster.muster(Stream.concat(Stream.of("beans", "history", "Customers"), Stream.of(options)).toArray(String[]::new))
+        return cluster.muster(Stream.concat(Stream.of("beans", "history", "Customers"), Stream.of(options))
+                        .toArray(String[]::new))
                 .lines()
                 .skip(1)
                 .toList();
@@ -38,7 +46,9 @@ class HistorySearchTest {
             for (String key : List.of("acct-42", "\"acct-42\"", "7", "{\"amount\":7,\"item\":\"acct-42\"}")) {
                 assertEquals(
                         List.of(true, false),
-                        history(cluster, "--key", key).stream().map(row -> row.contains("(repeats ")).toList(),
+                        history(cluster, "--key", key).stream()
+                                .map(row -> row.contains("(repeats "))
+                                .toList(),
                         key);
             }
             String first = history(cluster).getLast().split(" ", 2)[0];
@@ -53,7 +63,8 @@ class HistorySearchTest {
             cluster.awaitReady();
             cluster.on("n1").add("early", 1);
             cluster.muster("compact");
-            String note = cluster.muster(0, "beans", "history", "Customers", "--key", "early").err();
+            String note = cluster.muster(0, "beans", "history", "Customers", "--key", "early")
+                    .err();
             assertTrue(note.matches("(?s).*has the whole log from index (?!1\\b)\\d+.*ask another member.*"), note);
         }
     }

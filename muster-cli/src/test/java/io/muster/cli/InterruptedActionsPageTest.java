@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("deep")
 @Tag("external")
 class InterruptedActionsPageTest extends DashboardCase {
-    private static final Pattern BULK = Pattern.compile("(\\d+) changed.*?(?:Up to (\\d+) more|The rest is unchanged)", Pattern.DOTALL);
+    private static final Pattern BULK =
+            Pattern.compile("(\\d+) changed.*?(?:Up to (\\d+) more|The rest is unchanged)", Pattern.DOTALL);
     private static final Pattern SELECTED = Pattern.compile("(\\d+) of \\d+ done(?:, (\\d+) more may have changed)?");
 
     enum Fault {

@@ -96,7 +96,8 @@ class OldDataPageTest extends DashboardCase {
         browser.awaitText(NOTICE, "Drain: done");
         browser.awaitText("[data-member=n2]", "leads nothing");
         MusterNode second = cluster.on("n2").node();
-        assertEquals(List.of(), second.groups().stream().filter(second::isLeader).toList());
+        assertEquals(
+                List.of(), second.groups().stream().filter(second::isLeader).toList());
         browser.click("[data-member=n2] button", "Resume");
         browser.awaitText(NOTICE, "Resume: done");
         assertEquals(1, cluster.on("n2").services.sharding().weight());
@@ -106,7 +107,11 @@ class OldDataPageTest extends DashboardCase {
     void aNodeWithoutShardsLeftIsDrained() {
         startOne();
         byte[] placement = Json.write(new PlacementStatus(
-                        true, true, Optional.empty(), List.of(new NodeShards("n4", "", NodeShards.State.DRAINING, 0, 0)), List.of()))
+                        true,
+                        true,
+                        Optional.empty(),
+                        List.of(new NodeShards("n4", "", NodeShards.State.DRAINING, 0, 0)),
+                        List.of()))
                 .getBytes(StandardCharsets.UTF_8);
         node.interference = (request, api) -> request.path().equals("placement")
                 ? new ApiResponse(200, Map.of(), out -> out.write(placement))

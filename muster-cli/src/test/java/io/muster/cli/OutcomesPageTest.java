@@ -138,7 +138,12 @@ class OutcomesPageTest extends DashboardCase {
     void aStoredScheduleRunsNow() {
         startOne();
         services.storedSchedules()
-                .put("daily", StoredSchedule.every(Duration.ofDays(1)), services.jobs().of(Post::send), new Post.Letter("ann", 1), StartOptions.DEFAULT);
+                .put(
+                        "daily",
+                        StoredSchedule.every(Duration.ofDays(1)),
+                        services.jobs().of(Post::send),
+                        new Post.Letter("ann", 1),
+                        StartOptions.DEFAULT);
         open("schedules");
         browser.click("#stored-list button", "Run now");
         TestCluster.until("the letter is sent", () -> post.sent.equals(List.of("ann")));

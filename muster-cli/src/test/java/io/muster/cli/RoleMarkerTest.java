@@ -78,18 +78,39 @@ class RoleMarkerTest {
         try (TestCluster started = new TestCluster(directory, "n1")) {
             cluster = started;
             cluster.deploy(
-                    "n1", new Customers(), "muster.release", "off", TestNode.COLLECTIONS, "",
-                    "muster.queue.mail.concurrency", "5",
-                    "muster.management.allow-writes", "true",
-                    "muster.management.changes-per-minute", "100000");
+                    "n1",
+                    new Customers(),
+                    "muster.release",
+                    "off",
+                    TestNode.COLLECTIONS,
+                    "",
+                    "muster.queue.mail.concurrency",
+                    "5",
+                    "muster.management.allow-writes",
+                    "true",
+                    "muster.management.changes-per-minute",
+                    "100000");
             cluster.awaitReady();
             plant(cluster.on("n1").services);
             Set<String> planted = routesThatShow("muster-admin", "GET");
             assertTrue(
                     planted.containsAll(Set.of(
-                            "beans/entries", "beans/entry", "beans/history", "collections/entries", "collections/entry",
-                            "dead-letters", "entities/state", "jobs/search", "problems", "schedules", "schedules/records",
-                            "workflows", "workflows/execution", "workflows/history", "workflows/published", "workflows/search")),
+                            "beans/entries",
+                            "beans/entry",
+                            "beans/history",
+                            "collections/entries",
+                            "collections/entry",
+                            "dead-letters",
+                            "entities/state",
+                            "jobs/search",
+                            "problems",
+                            "schedules",
+                            "schedules/records",
+                            "workflows",
+                            "workflows/execution",
+                            "workflows/history",
+                            "workflows/published",
+                            "workflows/search")),
                     planted::toString);
             for (String role : List.of("guest", "muster-monitor", "muster-operator")) {
                 assertEquals(Set.of(), routesThatShow(role, "GET"), role);
@@ -125,7 +146,12 @@ class RoleMarkerTest {
         JobType<Post.Letter> job = services.jobs().of(Post::send);
         job.enqueue("letter", new Post.Letter(MARKER, 1), StartOptions.DEFAULT);
         services.storedSchedules()
-                .put("stored", StoredSchedule.every(Duration.ofDays(1)), job, new Post.Letter(MARKER, 2), StartOptions.DEFAULT);
+                .put(
+                        "stored",
+                        StoredSchedule.every(Duration.ofDays(1)),
+                        job,
+                        new Post.Letter(MARKER, 2),
+                        StartOptions.DEFAULT);
         services.schedules().register("failing", Schedule.every(Duration.ofSeconds(1)), run -> {
             throw new IllegalStateException(MARKER);
         });
@@ -133,9 +159,11 @@ class RoleMarkerTest {
             throw new IllegalStateException(MARKER);
         });
         for (String kind : List.of("failed-work", "parked-work", "entity-dead-letters")) {
-            TestCluster.until(kind, () -> call(Operation.PROBLEMS.declaration(), "", "muster-admin").contains(kind));
+            TestCluster.until(kind, () -> call(Operation.PROBLEMS.declaration(), "", "muster-admin")
+                    .contains(kind));
         }
-        TestCluster.until("a run fails", () -> !services.schedules().records("failing").isEmpty());
+        TestCluster.until(
+                "a run fails", () -> !services.schedules().records("failing").isEmpty());
     }
 
     /** Returns the paths whose answers have the marker, and checks that none has a sensitive value. */
@@ -174,8 +202,13 @@ class RoleMarkerTest {
         ApiResponse response = cluster.on("n1")
                 .api
                 .handle(new ApiRequest(
-                        route.method(), route.path(), query, Map.of("Muster-Request", "1")::get,
-                        InputStream.nullInputStream(), "ada", role::equals));
+                        route.method(),
+                        route.path(),
+                        query,
+                        Map.of("Muster-Request", "1")::get,
+                        InputStream.nullInputStream(),
+                        "ada",
+                        role::equals));
         ByteArrayOutputStream body = new ByteArrayOutputStream() {
             @Override
             public void flush() throws IOException {

@@ -27,7 +27,8 @@ class SearchPageTest extends DashboardCase {
 
     private void wallets(int number) {
         Entities<Wallet> wallets = services.entities()
-                .register(EntityType.builder("wallet", Wallet.class, context -> (Wallet) context::save).build());
+                .register(EntityType.builder("wallet", Wallet.class, context -> (Wallet) context::save)
+                        .build());
         IntStream.range(0, number).forEach(i -> wallets.get("w" + i).keep("state of w" + i));
     }
 
@@ -42,7 +43,8 @@ class SearchPageTest extends DashboardCase {
         startOne();
         List.of("customer-4", "customer-42").forEach(item -> node.add(item, 5));
         String call = "[{\"item\":\"customer-4\",\"amount\":1}]";
-        IntStream.range(0, 2).forEach(i -> cluster.muster("beans", "call", "Customers", "apply", call, "--idempotency-key", "k"));
+        IntStream.range(0, 2)
+                .forEach(i -> cluster.muster("beans", "call", "Customers", "apply", call, "--idempotency-key", "k"));
         open("beans");
         lookUp("customer-4");
         browser.click("#field-entries button", "Calls with this key");
@@ -93,10 +95,13 @@ class SearchPageTest extends DashboardCase {
         browser.awaitText("#entity-list", "the 100 largest");
         browser.clickAt(browser.locate("#entity-list tr:nth-child(81) td:nth-child(2) button", "w"), 1);
         browser.awaitText("#entity-state", "state of w");
-        assertEquals(true, browser.run("return document.getElementById('entity-state').getBoundingClientRect().top >= 0"));
+        assertEquals(
+                true, browser.run("return document.getElementById('entity-state').getBoundingClientRect().top >= 0"));
         List<String> requests = record();
         awaitRefreshes(requests, 3);
-        assertEquals(List.of(), requests.stream().filter(path -> path.startsWith("entities")).toList());
+        assertEquals(
+                List.of(),
+                requests.stream().filter(path -> path.startsWith("entities")).toList());
     }
 
     @Test
@@ -125,7 +130,10 @@ class SearchPageTest extends DashboardCase {
         browser.awaitText("#sign-in", "Sign in");
         browser.press(TestNode.ADMIN + Browser.ENTER);
         activate("nav a", "Jobs");
-        activate("#job-rows button", "Retry");
+        browser.tabTo("#job-rows button", "Retry");
+        letters(1, "later", TOMORROW);
+        browser.awaitText("#job-rows", "later0");
+        browser.press(Browser.ENTER);
         awaitCount(Post.TYPE, WorkflowState.COMPLETED, 1);
         activate("nav a", "Workflows");
         activate("#bulk-actions button", "Terminate matching");
@@ -168,7 +176,10 @@ class SearchPageTest extends DashboardCase {
                 for (int width : List.of(1280, 390)) {
                     browser.resize(width, 800);
                     browser.screenshot("tab-" + tab.toString().replace(' ', '-') + "-" + width);
-                    assertEquals(true, browser.run("return document.documentElement.scrollWidth <= innerWidth"), tab + " is too wide");
+                    assertEquals(
+                            true,
+                            browser.run("return document.documentElement.scrollWidth <= innerWidth"),
+                            tab + " is too wide");
                 }
             }
             browser.click("nav a", "Beans");

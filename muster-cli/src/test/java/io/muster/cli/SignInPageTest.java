@@ -71,7 +71,9 @@ class SignInPageTest extends DashboardCase {
         server.setHttpsConfigurator(new HttpsConfigurator(selfSigned()));
         node.serveOn(server);
         try {
-            browser.post("/url", Map.of("url", "https://127.0.0.1:" + server.getAddress().getPort() + "/muster/ui#/queues"));
+            browser.post(
+                    "/url",
+                    Map.of("url", "https://127.0.0.1:" + server.getAddress().getPort() + "/muster/ui#/queues"));
             DashboardTest.signIn(browser, TestNode.ADMIN);
             browser.click("#queue-list button", "Pause");
             browser.awaitText(NOTICE, "Pause: done");
@@ -84,8 +86,17 @@ class SignInPageTest extends DashboardCase {
     private SSLContext selfSigned() throws Exception {
         Path store = directory.resolve("store.p12");
         Process keytool = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                        "-genkeypair", "-keyalg", "RSA", "-dname", "CN=test", "-storepass", "password", "-keystore", store.toString())
+                        Path.of(System.getProperty("java.home"), "bin", "keytool")
+                                .toString(),
+                        "-genkeypair",
+                        "-keyalg",
+                        "RSA",
+                        "-dname",
+                        "CN=test",
+                        "-storepass",
+                        "password",
+                        "-keystore",
+                        store.toString())
                 .start();
         assertTrue(keytool.waitFor(TestCluster.TIMEOUT));
         char[] password = "password".toCharArray();

@@ -19,7 +19,13 @@ class TemporalPageTest extends DashboardCase {
     @Test
     void anOperatorFollowsAndRepairsExecutions() throws IOException {
         try (TemporalServer server = TemporalServer.start(List.of("pages"))) {
-            startOne("muster.workflow.engine", "temporal", "muster.temporal.target", server.target(), "muster.temporal.namespace", "pages");
+            startOne(
+                    "muster.workflow.engine",
+                    "temporal",
+                    "muster.temporal.target",
+                    server.target(),
+                    "muster.temporal.namespace",
+                    "pages");
             shop.partnerWorks = false;
             shop.order("failed", 1, "tea");
             shop.await("failed", WorkflowState.FAILED);

@@ -76,7 +76,8 @@ public final class ArgumentSearch {
                 value instanceof List<?> other
                         && list.size() == other.size()
                         && IntStream.range(0, list.size()).allMatch(i -> same(list.get(i), other.get(i)));
-            default -> value != null && !tree.equals(Masks.HIDDEN) && tree.toString().equals(value.toString());
+            default ->
+                value != null && !tree.equals(Masks.HIDDEN) && tree.toString().equals(value.toString());
         };
     }
 }

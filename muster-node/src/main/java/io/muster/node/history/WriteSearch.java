@@ -73,7 +73,9 @@ final class WriteSearch {
     private List<History.LoggedWrite> marked(List<Match> matches) {
         long oldest = matches.getFirst().write.index();
         Set<Long> voided = new HashSet<>();
-        timeline.voidsAfter(oldest).values().forEach(each -> voided.addAll(each.content().indexes()));
+        timeline.voidsAfter(oldest)
+                .values()
+                .forEach(each -> voided.addAll(each.content().indexes()));
         Map<String, FirstUse> uses = usesBefore(oldest, matches);
         List<History.LoggedWrite> writes = new ArrayList<>();
         for (Match match : matches) {

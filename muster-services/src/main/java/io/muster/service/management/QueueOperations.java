@@ -62,8 +62,33 @@ public final class QueueOperations {
          * @param keyRate like {@code rate}, for each queue key
          * @param capacity the most waiting work
          */
-        public QueueInfo(String name, boolean declared, boolean overridden, boolean paused, long waiting, long running, long oldestAgeSeconds, int concurrency, String rate, int keyConcurrency, String keyRate, int capacity) {
-            this(name, declared, overridden, paused, waiting, running, oldestAgeSeconds, concurrency, rate, keyConcurrency, keyRate, capacity, false);
+        public QueueInfo(
+                String name,
+                boolean declared,
+                boolean overridden,
+                boolean paused,
+                long waiting,
+                long running,
+                long oldestAgeSeconds,
+                int concurrency,
+                String rate,
+                int keyConcurrency,
+                String keyRate,
+                int capacity) {
+            this(
+                    name,
+                    declared,
+                    overridden,
+                    paused,
+                    waiting,
+                    running,
+                    oldestAgeSeconds,
+                    concurrency,
+                    rate,
+                    keyConcurrency,
+                    keyRate,
+                    capacity,
+                    false);
         }
     }
 

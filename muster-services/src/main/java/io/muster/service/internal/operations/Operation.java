@@ -269,8 +269,9 @@ public enum Operation {
             .verb("%s is paused")),
     STORED_SCHEDULES_RESUME(change("stored-schedules/resume", "name!", "Ends the pause of a stored schedule.")
             .verb("%s is active")),
-    STORED_SCHEDULES_TRIGGER(change("stored-schedules/trigger", "name!", "Starts an occurrence now, unless it would overlap.")
-            .verb("an occurrence of %s has started")),
+    STORED_SCHEDULES_TRIGGER(
+            change("stored-schedules/trigger", "name!", "Starts an occurrence now, unless it would overlap.")
+                    .verb("an occurrence of %s has started")),
     STORED_SCHEDULES_BACKFILL(
             change("stored-schedules/backfill", "name! from! to!", "Starts the occurrences of a past period.")),
     STORED_SCHEDULES_CANCEL_BACKFILL(change("stored-schedules/cancel-backfill", "name!", "Ends a backfill.")

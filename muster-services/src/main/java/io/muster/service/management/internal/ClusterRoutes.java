@@ -140,7 +140,8 @@ final class ClusterRoutes {
         fields.put("failuresTolerated", info.failuresTolerated());
         fields.put("role", in.caller.level().name().toLowerCase(Locale.ROOT));
         fields.put("changes", changes(in.caller));
-        fields.put("keyWindowMillis", node.config().sessions().idempotencyWindow().toMillis());
+        fields.put(
+                "keyWindowMillis", node.config().sessions().idempotencyWindow().toMillis());
         return fields;
     }
 

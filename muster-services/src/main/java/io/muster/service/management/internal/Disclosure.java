@@ -1,6 +1,7 @@
 package io.muster.service.management.internal;
 
 import io.muster.json.Json;
+import io.muster.service.internal.problems.Problem;
 import io.muster.status.Redaction;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Disclosure(boolean showsValues) {
     /** The texts that consist of values. */
-    private static final Set<String> VALUES = Set.of("arguments", "stackTrace", "example", "json");
+    private static final Set<String> VALUES = Set.of("arguments", "stackTrace", "json");
 
     /** The members that the manual shows to every role, and that a caller may have to send back unchanged. */
     private static final Set<String> NAMES =
@@ -57,6 +58,8 @@ record Disclosure(boolean showsValues) {
             case Collection<?> all ->
                 all.stream().<@Nullable Object>map(Disclosure::withheld).toList();
             case Map<?, ?> map -> members(map);
+            // Its cause has no values, and is the filter that finds its executions.
+            case Problem problem -> problem.withoutExample();
             case Record record -> members(withoutValues(record));
             default -> value;
         };

@@ -131,7 +131,8 @@ public final class ManagementApi {
             all.addAll(new ClusterRoutes(services, started).routes());
             ProblemMonitor problems = services.unwrap(ProblemMonitor.class);
             problems.add(access);
-            all.add(Route.list(Operation.PROBLEMS, Problem.class, in -> problems.view().problems()));
+            all.add(Route.list(
+                    Operation.PROBLEMS, Problem.class, in -> problems.view().problems()));
         }
         all.add(Route.list(Operation.CONFIG, Setting.class, in -> settings));
         all.add(Route.list(Operation.EVENTS_RECENT, ManagementEvent.class, in -> log.after(in.text("after")).stream()
@@ -139,7 +140,8 @@ public final class ManagementApi {
                 .toList()));
         all.add(Route.of(Operation.EVENTS, String.class, in -> {
             String resumed = in.request.header("Last-Event-ID");
-            return log.stream(resumed.isEmpty() ? in.text("after") : resumed, EventLog.filter(in.text("type")), in.disclosure);
+            return log.stream(
+                    resumed.isEmpty() ? in.text("after") : resumed, EventLog.filter(in.text("type")), in.disclosure);
         }));
         all.add(Route.of(Operation.OPENAPI, Map.class, in -> OpenApi.describe(all)));
     }
@@ -239,7 +241,10 @@ public final class ManagementApi {
             Object value = route.action().apply(arguments);
             response = value instanceof ApiResponse raw ? raw : ApiResponse.json(200, arguments.disclosure.of(value));
             if (!arguments.continuation.isEmpty()) {
-                response = response.with("Muster-After", URLEncoder.encode(arguments.continuation, StandardCharsets.UTF_8).replace("+", "%20"));
+                response = response.with(
+                        "Muster-After",
+                        URLEncoder.encode(arguments.continuation, StandardCharsets.UTF_8)
+                                .replace("+", "%20"));
             }
             response = change ? response : markMinority(response);
         } catch (RuntimeException e) {

@@ -1,6 +1,7 @@
 package io.muster.service.management.internal;
 
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.Services;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.operations.Declaration;
@@ -50,8 +51,9 @@ record QueueRoutes(Supplier<Services> services) {
 
     private void delete(String name) {
         if (isConfigured(name)) {
-            throw new Rejection(
-                    409,
+            throw new ServiceException(
+                    ServiceCodes.QUEUE_CONFLICT,
+                    ServiceException.Reason.CONFLICT,
                     "the queue '" + name + "' is configured, so it would return at once: first remove the keys"
                             + " muster.queue." + name + ".* from all nodes");
         }

@@ -33,6 +33,9 @@ record Route(Declaration declared, Class<?> result, boolean many, Function<Argum
 
     /** Returns a change that may find nothing to do. The action returns whether there was something. */
     static Route changeIfNeeded(Operation operation, Predicate<Arguments> action) {
-        return of(operation, Map.class, arguments -> new TreeMap<>(Map.of("done", true, "changed", action.test(arguments))));
+        return of(
+                operation,
+                Map.class,
+                arguments -> new TreeMap<>(Map.of("done", true, "changed", action.test(arguments))));
     }
 }

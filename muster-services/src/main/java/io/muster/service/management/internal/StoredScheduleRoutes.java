@@ -36,7 +36,8 @@ record StoredScheduleRoutes(Supplier<Services> services) {
                 Route.change(Operation.STORED_SCHEDULES_RESCHEDULE, this::reschedule),
                 change(Operation.STORED_SCHEDULES_PAUSE, status -> !status.paused(), StoredSchedules::pause),
                 change(Operation.STORED_SCHEDULES_RESUME, StoredScheduleStatus::paused, StoredSchedules::resume),
-                Route.change(Operation.STORED_SCHEDULES_TRIGGER, in -> ((StoredScheduleClient) schedules()).trigger(in.text("name"))),
+                Route.change(Operation.STORED_SCHEDULES_TRIGGER, in -> ((StoredScheduleClient) schedules())
+                        .trigger(in.text("name"))),
                 Route.change(Operation.STORED_SCHEDULES_BACKFILL, this::backfill),
                 change(
                         Operation.STORED_SCHEDULES_CANCEL_BACKFILL,

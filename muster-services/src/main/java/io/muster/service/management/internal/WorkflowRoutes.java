@@ -58,9 +58,8 @@ record WorkflowRoutes(Supplier<Services> services) {
 
     private List<Route> reads() {
         return List.of(
-                Route.of(
-                        Operation.WORKFLOWS_EXECUTION, WorkflowViews.Execution.class, in -> views(in)
-                                .execution(details(in))),
+                Route.of(Operation.WORKFLOWS_EXECUTION, WorkflowViews.Execution.class, in -> views(in)
+                        .execution(details(in))),
                 Route.list(Operation.WORKFLOWS_HISTORY, WorkflowViews.Step.class, this::history),
                 Route.list(Operation.WORKFLOWS_RETRY_PREVIEW, RetryStep.class, this::previewRetry),
                 Route.of(Operation.WORKFLOWS_PUBLISHED, Map.class, in -> views(in)

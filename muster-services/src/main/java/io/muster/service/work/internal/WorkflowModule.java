@@ -168,7 +168,10 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
         // This filter is the remedy for listed failures, so it must not free the keys of business outcomes.
         boolean keepsRejections = search.state() == WorkflowState.FAILED;
         return BulkActions.delete(
-                engine(), page, info -> !keepsRejections || !started().problems().isRejection(info), dryRun);
+                engine(),
+                page,
+                info -> !keepsRejections || !started().problems().isRejection(info),
+                dryRun);
     }
 
     /** Counts the executions of the built-in engine. */

@@ -52,11 +52,16 @@ export function link(label, select) {
 /** Keeps unchanged children, so that a refresh takes neither the focus nor a selection. */
 export function show(id, ...children) {
   const old = [...byId(id).childNodes];
+  const focused = document.activeElement;
   old.slice(children.length).forEach(child => child.remove());
   children.forEach((child, i) => {
     if (!old[i]) byId(id).append(child);
     else if (!child.isEqualNode(old[i])) old[i].replaceWith(child);
   });
+  if (focused.isConnected) return;
+  // The focus returns only to the same control of the same row, so that Enter cannot reach another one.
+  const same = [...byId(id).querySelectorAll(focused.tagName)].filter(each => each.isEqualNode(focused) || (each.ariaLabel && each.ariaLabel === focused.ariaLabel));
+  if (same.length === 1) same[0].focus({ preventScroll: true });
 }
 
 export function table(rows, empty, columns) {

@@ -25,7 +25,10 @@ class CauseFilterTest {
         return new CauseFilter(Causes.of("java.io.IOException"))
                 .letters(
                         in,
-                        (after, limit) -> LETTERS.stream().filter(id -> id.compareTo(after) > 0).limit(limit).toList(),
+                        (after, limit) -> LETTERS.stream()
+                                .filter(id -> id.compareTo(after) > 0)
+                                .limit(limit)
+                                .toList(),
                         id -> id,
                         id -> id.equals(LETTERS.getLast()) ? "java.io.IOException" : "java.lang.Error");
     }

@@ -54,7 +54,8 @@ class OperatorActionsTest {
     private volatile boolean refundWorks = true;
 
     @AutoClose
-    private final ServiceCluster cluster = new ServiceCluster(1, KEYS, this::register, Service.LOCKS, Service.WORKFLOWS);
+    private final ServiceCluster cluster =
+            new ServiceCluster(1, KEYS, this::register, Service.LOCKS, Service.WORKFLOWS);
 
     private final Services services = cluster.on("n1");
     private final Workflows workflows = services.workflows();
@@ -127,7 +128,8 @@ class OperatorActionsTest {
 
     /** Returns the body that confirms a dry run. */
     private String preview(String query) {
-        List<?> targets = (List<?>) json(admin.post("workflows/apply?dryRun=true&" + query, "")).get("targets");
+        List<?> targets = (List<?>)
+                json(admin.post("workflows/apply?dryRun=true&" + query, "")).get("targets");
         return Json.write(Map.of("targets", targets.reversed()));
     }
 
@@ -140,7 +142,11 @@ class OperatorActionsTest {
         start("wait", "later", "reused");
         admin.post("workflows/apply?action=terminate&type=order", confirmation).is(200, "\"matched\":2,\"changed\":2");
         assertEquals(
-                List.of(WorkflowState.TERMINATED, WorkflowState.TERMINATED, WorkflowState.WAITING, WorkflowState.WAITING),
+                List.of(
+                        WorkflowState.TERMINATED,
+                        WorkflowState.TERMINATED,
+                        WorkflowState.WAITING,
+                        WorkflowState.WAITING),
                 Stream.of("a", "b", "later", "reused").map(this::state).toList());
         admin.post("workflows/apply?action=terminate", "{\"targets\":[]}").is(200, "\"changed\":0");
         admin.post("workflows/apply?action=terminate", "{\"targets\":[\"a\"]}").is(400, "type, key and runId");
@@ -153,7 +159,8 @@ class OperatorActionsTest {
         refundWorks = false;
         workflows.execution("order", "a").cancel();
         pass(2);
-        admin.post("workflows/apply?action=terminate&state=waiting", confirmation).is(200, "\"matched\":0");
+        admin.post("workflows/apply?action=terminate&state=waiting", confirmation)
+                .is(200, "\"matched\":0");
         assertEquals(WorkflowState.PARKED, state("a"));
     }
 
@@ -203,7 +210,9 @@ class OperatorActionsTest {
         answer.is(504, "\"outcome\":\"UNKNOWN\"");
         long changed = (Long) json(answer).get("changed");
         long unknown = (Long) json(answer).get("unknown");
-        assertTrue(changed >= 5 && changed <= terminated() && terminated() <= changed + unknown, answer + " " + terminated());
+        assertTrue(
+                changed >= 5 && changed <= terminated() && terminated() <= changed + unknown,
+                answer + " " + terminated());
     }
 
     private long terminated() {
@@ -224,7 +233,12 @@ class OperatorActionsTest {
     @Test
     void aChildLeadsToItsParent() {
         start("child fail", "other", "parent");
-        String child = workflows.execution("order", "parent").details().steps().getFirst().key();
+        String child = workflows
+                .execution("order", "parent")
+                .details()
+                .steps()
+                .getFirst()
+                .key();
         admin.get("workflows/parent?type=order&key=" + child).is(200, "[{\"type\":\"order\",\"key\":\"parent\"");
         admin.get("workflows/parent?type=order&key=parent").is(200, "\"executions\":[]");
         admin.get("workflows/execution?type=order&key=" + child).is(200, "\"child\":true,\"actions\":[\"delete\"");
@@ -247,7 +261,10 @@ class OperatorActionsTest {
         assertEquals(
                 List.of(0L, 10L, 20L),
                 details.steps().getFirst().failures().stream()
-                        .map(each -> Duration.between(details.info().started(), each.time()).toSeconds() / 10 * 10)
+                        .map(each -> Duration.between(details.info().started(), each.time())
+                                        .toSeconds()
+                                / 10
+                                * 10)
                         .toList());
     }
 
@@ -293,12 +310,14 @@ class OperatorActionsTest {
         services.storedSchedules()
                 .put("daily", StoredSchedule.every(Duration.ofDays(1)), Order.class, "wait", StartOptions.DEFAULT);
         pass(2);
-        Optional<Instant> next = services.storedSchedules().find("daily").orElseThrow().next();
+        Optional<Instant> next =
+                services.storedSchedules().find("daily").orElseThrow().next();
         admin.post("stored-schedules/trigger?name=daily", "").is(200, "done");
         admin.post("stored-schedules/trigger?name=daily", "").is(409, "allows no overlap");
         pass(2);
         assertEquals(List.of(new WorkflowSearch.Count("order", WorkflowState.WAITING, 1)), workflows.counts());
-        assertEquals(next, services.storedSchedules().find("daily").orElseThrow().next());
+        assertEquals(
+                next, services.storedSchedules().find("daily").orElseThrow().next());
         admin.post("stored-schedules/trigger?name=typo", "").is(404, "no stored schedule");
     }
 

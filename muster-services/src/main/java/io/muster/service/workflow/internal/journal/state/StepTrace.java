@@ -42,7 +42,14 @@ public record StepTrace(
     }
 
     /** Creates the trace of a step without a failed attempt. */
-    StepTrace(long started, @Nullable String node, int round, @Nullable Failures earlier, long queued, @Nullable String key, boolean succeededBefore) {
+    StepTrace(
+            long started,
+            @Nullable String node,
+            int round,
+            @Nullable Failures earlier,
+            long queued,
+            @Nullable String key,
+            boolean succeededBefore) {
         this(started, node, round, earlier, queued, key, succeededBefore, 0);
     }
 
@@ -89,7 +96,15 @@ public record StepTrace(
     }
 
     StepTrace setBack(long millis) {
-        return new StepTrace(started == 0 ? 0 : started - millis, node, round, earlier, queued, key, succeededBefore, failed == 0 ? 0 : failed - millis);
+        return new StepTrace(
+                started == 0 ? 0 : started - millis,
+                node,
+                round,
+                earlier,
+                queued,
+                key,
+                succeededBefore,
+                failed == 0 ? 0 : failed - millis);
     }
 
     StepTrace resumed() {
