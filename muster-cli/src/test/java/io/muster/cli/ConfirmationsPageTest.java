@@ -75,6 +75,9 @@ class ConfirmationsPageTest extends DashboardCase {
         List<?> at = browser.locate("#schedule-list button", "Run now");
         browser.clickAt(at, 1);
         browser.awaitText(NOTICE, "done");
+        // A click is lost if the row changes between the press and the release.
+        browser.awaitText("#schedule-list .badge", "ok");
+        awaitRefreshes(requests, 2);
         browser.clickAt(browser.locate("#schedule-list button", "Run now"), 2);
         awaitRefreshes(requests, 2);
         assertEquals(1, Collections.frequency(requests, "schedules/trigger"));

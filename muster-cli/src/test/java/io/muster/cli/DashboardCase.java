@@ -75,6 +75,8 @@ abstract class DashboardCase {
         cluster = new TestCluster(directory, "n1");
         deploy("n1", settings);
         cluster.awaitReady();
+        // The banner of an unready node would move the buttons when it goes.
+        TestCluster.until("the workflows are verified", () -> workflows.unready().isEmpty());
     }
 
     void startThree() {
