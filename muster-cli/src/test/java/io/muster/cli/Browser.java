@@ -167,7 +167,8 @@ final class Browser implements AutoCloseable {
     List<?> locate(String selector, String text) {
         awaitText(selector, text);
         return (List<?>) run(
-                "const e = [...document.querySelectorAll(arguments[0])].find(e => e.textContent.includes(arguments[1]));"
+                "const e = [...document.querySelectorAll(arguments[0])]"
+                        + ".find(e => e.textContent.includes(arguments[1]));"
                         + "e.scrollIntoView({block: 'nearest'}); const box = e.getBoundingClientRect();"
                         + "return [box.x + box.width / 2, box.y + box.height / 2]",
                 selector,
@@ -201,7 +202,8 @@ final class Browser implements AutoCloseable {
         TestCluster.until("Tab reaches " + selector + " " + text, () -> {
             press(TAB);
             return Boolean.TRUE.equals(run(
-                    "const e = document.activeElement; return e.matches(arguments[0]) && e.textContent.includes(arguments[1])",
+                    "const e = document.activeElement;"
+                            + "return e.matches(arguments[0]) && e.textContent.includes(arguments[1])",
                     selector,
                     text));
         });

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Finding and following entries in Chromium. It leaves a wide and a narrow screenshot of each tab in {@code target}. */
+/** Finding and following entries in Chromium. It leaves screenshots of each tab in {@code target}. */
 @Tag("deep")
 @Tag("external")
 class SearchPageTest extends DashboardCase {

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Decides what a caller sees of a response. Every result, error and event passes through it, so a route needs no check
  * of its own.
  *
- * <p>Only an administrator sees values and the messages of exceptions. For other callers, a record component of the type
- * {@code Object} is a value, and so is a text with one of the names in {@link #VALUES}. Every other text counts as the
- * text of a failure, unless its name is in {@link #NAMES}.
+ * <p>Only an administrator sees values and the messages of exceptions. For other callers, a record component of the
+ * type {@code Object} is a value, and so is a text with one of the names in {@link #VALUES}. Every other text counts as
+ * the text of a failure, unless its name is in {@link #NAMES}.
  */
 record Disclosure(boolean showsValues) {
     /** The texts that consist of values. */
