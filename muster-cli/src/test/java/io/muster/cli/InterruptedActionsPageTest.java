@@ -47,7 +47,8 @@ class InterruptedActionsPageTest extends DashboardCase {
     /** Lets the fault strike a request of a route, after some others have passed. */
     private void strike(String path, int passing) {
         AtomicInteger left = new AtomicInteger(passing);
-        CompletableFuture<Void> mine = struck = new CompletableFuture<>();
+        CompletableFuture<Void> mine = new CompletableFuture<>();
+        struck = mine;
         node.interference = (request, api) -> {
             if (!request.path().equals(path) || request.query().contains("dryRun") || left.getAndDecrement() != 0) {
                 return api.handle(request);
