@@ -76,7 +76,8 @@ abstract class DashboardCase {
         deploy("n1", settings);
         cluster.awaitReady();
         // The banner of an unready node would move the buttons when it goes.
-        TestCluster.until("the workflows are verified", () -> workflows.unready().isEmpty());
+        TestCluster.until(
+                "the workflows are verified", () -> workflows.unready().isEmpty());
     }
 
     void startThree() {
