@@ -1,6 +1,8 @@
 package io.muster.service.job.internal.schedule;
 
+import io.muster.CommandTimeoutException;
 import io.muster.Consistency;
+import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
@@ -222,16 +224,10 @@ public final class StoredScheduleClient implements StoredSchedules {
     private ScheduleCommand.Reply call(String name, ScheduleCommand command) {
         ScheduleCommand.Reply reply = client.write("a change to the schedule '" + name + "'", shard(name), command);
         if (reply == ScheduleCommand.Reply.UNKNOWN && !(command instanceof ScheduleCommand.Delete)) {
-            throw new ServiceException(
-                    ServiceCodes.NO_SUCH_SCHEDULE,
-                    ServiceException.Reason.NOT_FOUND,
-                    "there is no stored schedule '" + name + "': create it with put");
+            throw unknown(name);
         }
         if (reply == ScheduleCommand.Reply.BUSY) {
-            throw new ServiceException(
-                    ServiceCodes.OTHER_BACKFILL,
-                    ServiceException.Reason.CONFLICT,
-                    "the stored schedule '" + name + "' is backfilling another period: wait for that, or cancel it");
+            throw busy(name, "is backfilling another period: wait for that, or cancel it");
         }
         return reply;
     }
@@ -272,6 +268,66 @@ public final class StoredScheduleClient implements StoredSchedules {
                         name,
                         from.plusNanos(999_999).toEpochMilli(),
                         (to.isAfter(latest) ? latest : to).toEpochMilli()));
+    }
+
+    /** Starts an occurrence now. It counts as backfilled, so that a regular one waits for it and is not skipped. */
+    public void trigger(String name) {
+        ScheduleState.Row row = require(name);
+        Progress before = row.progress();
+        if (!before.free(row.times().overlap())) {
+            throw busy(name, "allows no overlap, and an occurrence is running: wait for its end");
+        }
+        long now = LogClock.of(client.node().host()).timeOfDay();
+        Plan plan = new Plan(
+                name,
+                before.revision(),
+                List.of(now),
+                true,
+                0,
+                before.cursor(),
+                before.next(),
+                before.backfill(),
+                null);
+        call(name, new ScheduleCommand.Fire(List.of(plan)));
+        // The shard ignores the plan if the schedule has changed since the read.
+        Progress.Counts after;
+        try {
+            after = require(name).progress().counts();
+        } catch (MusterException e) {
+            throw unconfirmed(name, now);
+        }
+        if (after.started() == before.counts().started()) {
+            throw busy(name, "has changed at the same moment, and has started nothing: repeat the call");
+        } else if (after.last() != now) {
+            throw unconfirmed(name, now);
+        }
+    }
+
+    private ScheduleState.Row require(String name) {
+        ScheduleState.Row row = client.read(shard(name), Consistency.LINEARIZABLE, FIND, name);
+        if (row == null) {
+            throw unknown(name);
+        }
+        return row;
+    }
+
+    private static ServiceException unknown(String name) {
+        return new ServiceException(
+                ServiceCodes.NO_SUCH_SCHEDULE,
+                ServiceException.Reason.NOT_FOUND,
+                "there is no stored schedule '" + name + "': create it with put");
+    }
+
+    private static ServiceException busy(String name, String why) {
+        return new ServiceException(
+                ServiceCodes.OTHER_BACKFILL,
+                ServiceException.Reason.CONFLICT,
+                "the stored schedule '" + name + "' " + why);
+    }
+
+    private static CommandTimeoutException unconfirmed(String name, long time) {
+        return new CommandTimeoutException(
+                "the occurrence may have started: look for the key " + ScheduleState.key(name, time), null);
     }
 
     @Override

@@ -152,6 +152,7 @@ record Transition(RunEdit run) {
         Slot old = run.slot(attempt.slot());
         Slot.Phase phase =
                 thrown == null ? Slot.Phase.OK : attempt.retryAfter() < 0 ? Slot.Phase.FAILED : Slot.Phase.BACKOFF;
+        long failedAt = thrown != null && run.hasLevel(Levels.FAILURE_TIMES) ? run.now : 0;
         run.put(
                 attempt.slot(),
                 new Slot(
@@ -168,7 +169,9 @@ record Transition(RunEdit run) {
                         0,
                         null,
                         run.hasLevel(Levels.JOBS_AND_RETRIES)
-                                ? run.traceOf(attempt.slot(), old).after(old, attempt.timing(), run.now)
+                                ? run.traceOf(attempt.slot(), old)
+                                        .after(old, attempt.timing(), run.now)
+                                        .failedAt(failedAt)
                                 : null));
         if (thrown != null) {
             run.failure = attemptAt(attempt.attempt(), attempt.name()) + thrown.text();
