@@ -87,7 +87,7 @@
     <jersey.version>3.1.12</jersey.version>
     <mutiny.version>3.3.2</mutiny.version>
     <helidon.version>4.3.0</helidon.version>
-    <quarkus.version>4.0.2.1</quarkus.version>
+    <quarkus.version>3.33.2</quarkus.version>
 
     <!-- Libraries of the tests. -->
     <junit.version>6.1.3</junit.version>
