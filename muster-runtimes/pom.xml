@@ -37,9 +37,9 @@
     <application>${project.basedir}/../application</application>
 
     <liberty.version>26.0.0.3</liberty.version>
-    <wildfly.version>42.0.0.Final</wildfly.version>
+    <wildfly.version>39.0.1.Final</wildfly.version>
     <payara7.version>7.2026.12</payara7.version>
-    <weld6.version>7.0.1.Final</weld6.version>
+    <weld6.version>6.0.4.Final</weld6.version>
     <persistence-api.version>3.2.0</persistence-api.version>
     <ejb-api.version>4.0.1</ejb-api.version>
     <war-plugin.version>3.5.1</war-plugin.version>

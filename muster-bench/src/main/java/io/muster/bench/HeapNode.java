@@ -91,32 +91,28 @@ public final class HeapNode {
     }
 
     private String run(String verb, int first, int second) {
-        switch (verb) {
+        return switch (verb) {
             case "fill" -> {
                 for (int from = first; from < second; from += FILL) {
                     bean.fill(from, Math.min(second, from + FILL));
                 }
-                return "";
+                yield "";
             }
             case "snapshot" -> {
                 cluster.administration().snapshot(MusterNode.DEFAULT_GROUP, Duration.ofMinutes(5));
-                return "";
+                yield "";
             }
             case "collect" -> {
                 long began = System.nanoTime();
                 System.gc();
                 Runtime heap = Runtime.getRuntime();
-                return (System.nanoTime() - began) / 1_000_000 + " "
+                yield (System.nanoTime() - began) / 1_000_000 + " "
                         + 1000 * (heap.totalMemory() - heap.freeMemory()) / heap.maxMemory();
             }
-            case "term" -> {
-                return Long.toString(cluster.glance().term());
-            }
-            case "churn" -> {
-                return churn(first, Duration.ofSeconds(second));
-            }
+            case "term" -> Long.toString(cluster.glance().term());
+            case "churn" -> churn(first, Duration.ofSeconds(second));
             default -> throw new IllegalArgumentException("unknown command: " + verb);
-        }
+        };
     }
 
     private String churn(int rows, Duration time) {
