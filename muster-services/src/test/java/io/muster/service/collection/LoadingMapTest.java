@@ -82,6 +82,10 @@ class LoadingMapTest extends ClientFixture {
         List<Consumer<String>> removals = List.of(
                 key -> map("n3").remove(key),
                 key -> map(CLIENT).keySet().remove(key),
+                key -> map("n3").keySet().removeAll(List.of(key)),
+                key -> map("n3").keySet().retainAll(List.of()),
+                key -> map(CLIENT).keySet().removeIf(key::equals),
+                key -> map("n3").entrySet().removeIf(entry -> entry.getKey().equals(key)),
                 key -> map("n3").clear(),
                 key -> on("n3").collections().delete("quotes"));
         for (Consumer<String> removal : removals) {
@@ -209,6 +213,23 @@ class LoadingMapTest extends ClientFixture {
         assertInstanceOf(IllegalStateException.class, interrupted.getFirst().exceptionNow());
         assertInstanceOf(CallInterruptedException.class, interrupted.getLast().exceptionNow());
         assertEquals("a2", third.resultNow());
+    }
+
+    @Test
+    void aWaiterTakesOverFromALoaderThatHasWrappedItsInterrupt() {
+        CompletableFuture<String> first = fork("n1", () -> map("n1")
+                .get(
+                        "a",
+                        key -> {
+                            var unused = slow("n1", 2).apply(key);
+                            throw new IllegalStateException(new InterruptedException());
+                        },
+                        MINUTE));
+        run(1);
+        CompletableFuture<String> second = get("n1", "a", 0);
+        run(2);
+        assertInstanceOf(IllegalStateException.class, first.exceptionNow());
+        assertEquals("a2", second.resultNow());
     }
 
     @Test

@@ -30,6 +30,10 @@ sealed interface DataCommand {
     @Added(level = Levels.CACHES)
     record RecordRemovals() implements DataCommand {}
 
+    /** Makes the loads of a map that have begun store nothing. */
+    @Added(level = Levels.CACHES)
+    record InvalidateLoads(String name) implements DataCommand {}
+
     /** A command for one collection, which is refused unless it comes with the claims that the name requires. */
     sealed interface Named extends DataCommand {
         String name();

@@ -108,6 +108,10 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             case DataCommand.Increment increment -> increment(increment, context);
             case DataCommand.Clear clear -> clear(clear.name(), context);
             case DataCommand.Delete delete -> clear(delete.name(), context);
+            case DataCommand.InvalidateLoads loads -> {
+                table.removals().addAll(loads.name(), table.versionOf(context.index()));
+                yield DONE;
+            }
             case DataCommand.RecordRemovals begin -> {
                 table.removals().begin(table.versionOf(context.index()));
                 yield DONE;

@@ -127,6 +127,18 @@ record Loader<V>(Slots<V> slots, Bytes key, Supplier<@Nullable V> source, long t
         return access.write(new DataCommand.Load(access.name(), access.type(), key, value, ttlMillis, since));
     }
 
+    /** Invalidates the running loads of a map. A removal that scans the entries would not find them. */
+    static void invalidateAll(DataAccess access) {
+        boolean recorded = access.at(Consistency.LINEARIZABLE)
+                        .read(new DataQuery.Find(Bytes.EMPTY))
+                        .number()
+                != 0;
+        if (recorded) {
+            access.checkWritable();
+            var _ = aside(() -> access.group().call(new DataCommand.InvalidateLoads(access.name())));
+        }
+    }
+
     private static DataReply aside(Supplier<DataReply> write) {
         return OptionScope.call(OptionScope.WITHOUT_KEY, () -> WriteOutcomes.ignore(write::get));
     }

@@ -237,6 +237,9 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
     /** Removes at most {@code max} entries that pass a test. An entry that has changed since its test stays. */
     private boolean removeMatching(Predicate<DataReply.Item> test, long max) {
         access.refuseKey("a removal by value");
+        if (max > 1) {
+            Loader.invalidateAll(access);
+        }
         long removed = 0;
         for (Iterator<DataReply.Item> all = iterator(item -> item); removed < max && all.hasNext(); ) {
             DataReply.Item item = all.next();
@@ -272,7 +275,25 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
 
     @Override
     public Set<K> keySet() {
-        return new KeyView<>(this);
+        return new KeyView<>(this) {
+            @Override
+            public boolean removeAll(Collection<?> removed) {
+                Loader.invalidateAll(access);
+                return super.removeAll(removed);
+            }
+
+            @Override
+            public boolean retainAll(Collection<?> retained) {
+                Loader.invalidateAll(access);
+                return super.retainAll(retained);
+            }
+
+            @Override
+            public boolean removeIf(Predicate<? super K> filter) {
+                Loader.invalidateAll(access);
+                return super.removeIf(filter);
+            }
+        };
     }
 
     @Override

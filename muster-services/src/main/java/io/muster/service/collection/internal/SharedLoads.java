@@ -10,9 +10,11 @@ import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The loads that run on this node, which later callers for the same entry share. This class is thread-safe. */
@@ -21,6 +23,9 @@ final class SharedLoads {
     static final Duration WAIT_MAX = Duration.ofMinutes(1);
 
     private static final Duration LOG_EVERY = Duration.ofMinutes(1);
+
+    /** The causes of an exception can form a cycle. */
+    private static final int CAUSES_MAX = 16;
 
     private final Host host;
 
@@ -91,13 +96,19 @@ final class SharedLoads {
         } finally {
             running.remove(id, load);
             // An interrupt concerns only this caller, so another one takes the load over.
-            boolean interrupted = Thread.currentThread().isInterrupted();
+            boolean interrupted = Thread.currentThread().isInterrupted() || wrapsInterrupt(failure);
             if (failure != null && !interrupted) {
                 load.result().completeExceptionally(failure);
             } else {
                 load.result().complete(interrupted ? null : result);
             }
         }
+    }
+
+    private static boolean wrapsInterrupt(@Nullable Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(InterruptedException.class::isInstance);
     }
 
     private @Nullable Result await(Load load, long deadline) {
