@@ -180,7 +180,7 @@ final class Dialler {
         long pause = ExponentialBackoff.doubling(timing.backoffMin(), timing.backoffMax())
                 .after(Math.min(dial.failed(), 21))
                 .toNanos();
-        if (reason == DisconnectReason.UNREACHABLE) {
+        if (reason == DisconnectReason.UNREACHABLE || reason == DisconnectReason.STARTING) {
             pause = Math.min(pause, Math.max(min, max / UNREACHABLE_BACKOFF_DIVISOR));
         } else if (reason.isPersistent()) {
             pause = max;

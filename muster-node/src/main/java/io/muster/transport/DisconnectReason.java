@@ -78,6 +78,8 @@ public enum DisconnectReason {
      * cluster from its data.
      */
     GIVEN_UP(323, false),
+    /** MUSTER-0324: one of the nodes has no cluster yet, because it still asks its peers for theirs. */
+    STARTING(324, false),
     /** MUSTER-0330: the bytes are not a valid frame. */
     BAD_FRAME(330, false),
     /** MUSTER-0331: a received frame, or a log entry or text in it, exceeds its size limit. */
@@ -166,6 +168,7 @@ public enum DisconnectReason {
                     TOO_MANY,
                     OTHER_DATA,
                     OLD_DATA,
+                    STARTING,
                     TICKET_EXPIRED,
                     TLS_FAILED -> false;
         };

@@ -99,6 +99,10 @@ final class HandshakeRules {
                             + "' created a new cluster from its data: empty the data directory of '" + theirs.nodeId()
                             + "' and start it with muster.bootstrap.join=true");
         }
+        if (me.cluster().known() != theirs.cluster().known() && !mayLearn) {
+            String starting = me.cluster().known() ? theirs.nodeId() : me.nodeId();
+            return new Refusal(DisconnectReason.STARTING, "node '" + starting + "' has not joined a cluster yet");
+        }
         if (!me.cluster().equals(theirs.cluster()) && !mayLearn) {
             return new Refusal(
                     DisconnectReason.WRONG_CLUSTER,

@@ -102,7 +102,7 @@ final class LinkLog {
 
     private static Level level(DisconnectReason reason) {
         return switch (reason) {
-            case REPLACED, IDENTIFIED -> Level.DEBUG;
+            case REPLACED, IDENTIFIED, STARTING -> Level.DEBUG;
             case CLOSED_BY_PEER, RESET, IDLE, STOPPING, REMOVED, UNREACHABLE, CONNECT_TIMEOUT -> Level.INFO;
             case UNRESOLVED,
                     HANDSHAKE_TIMEOUT,

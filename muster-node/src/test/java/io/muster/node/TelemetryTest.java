@@ -117,6 +117,8 @@ final class TelemetryTest extends WithCluster {
         cluster = Cluster.of(directory, 3).with("muster.log.fsync", "group");
         cluster.startFirst(3);
         cluster.awaitVoters(3);
+        // A caller announces its span only to the members that it is connected with.
+        cluster.awaitContact();
         cluster.running()
                 .forEach(member ->
                         member.node().telemetry().export(new ContextTracer(member.id(), spans), (name, micros) -> {}));

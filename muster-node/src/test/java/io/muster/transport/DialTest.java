@@ -236,7 +236,7 @@ class DialTest {
         n1.transport.peers(List.of(fresh.address()));
         fresh.transport.peers(List.of(PeerAddress.unnamed("127.0.0.1", n1.transport.port()), n1.address()));
         transports.until(() -> !fresh.facts.isEmpty(), "identified");
-        transports.until(() -> fresh.stats().refusals(DisconnectReason.WRONG_CLUSTER) > 0, "but not joined");
+        transports.until(() -> fresh.stats().refusals(DisconnectReason.STARTING) > 0, "but not joined");
         assertEquals(List.of("identified 127.0.0.1:" + n1.transport.port() + " n1"), fresh.facts);
     }
 

@@ -85,7 +85,7 @@ class HandshakeTest {
                 LoopbackTransports.CLUSTER.toString(),
                 new ClusterId(3, 4).toString());
         Hello unknown = greeting("n2").cluster(ClusterId.UNKNOWN).hello();
-        assertRefused(unknown, DisconnectReason.WRONG_CLUSTER, "unknown");
+        assertRefused(unknown, DisconnectReason.STARTING, "'n2' has not joined");
     }
 
     @Test
