@@ -35,7 +35,7 @@ class PreviousReleaseTest {
 
     @Test
     void eachServiceNamesItsLevel() {
-        Map.of("locks", 9, "collections", 7, "topics", 9, "shard", 9)
+        Map.of("locks", 9, "collections", 9, "topics", 9, "shard", 9)
                 .forEach((kind, level) ->
                         assertArrayEquals(new byte[] {level.byteValue()}, ask("muster.level." + kind, ""), kind));
     }

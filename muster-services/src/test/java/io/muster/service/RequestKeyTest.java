@@ -145,7 +145,8 @@ class RequestKeyTest extends KeyedFixture {
     void aRepeatedSignalDoesNotReachTheRunThatHasReplacedItsOwn() throws Exception {
         start(Map.of());
         var workflows = cluster.on("n1").workflows();
-        WorkflowHandle<String> desk = workflows.start(Desk.class, "w", "open");
+        workflows.start(Desk.class, "w", "open");
+        WorkflowHandle<String> desk = workflows.handle(Desk.class, "w");
         Callable<Boolean> signal = () -> {
             desk.signal("ask", "a");
             return true;
@@ -167,7 +168,8 @@ class RequestKeyTest extends KeyedFixture {
     @Test
     void aRequestToAWorkflowKeepsItsKeyAndItsArguments() throws Exception {
         start(Map.of());
-        WorkflowHandle<String> desk = cluster.on("n1").workflows().start(Desk.class, "w", "open");
+        cluster.on("n1").workflows().start(Desk.class, "w", "open");
+        WorkflowHandle<String> desk = cluster.on("n1").workflows().handle(Desk.class, "w");
         assertEquals(1, keyed("k", () -> desk.request("ask", "a", Integer.class, null, DAY)));
         assertThrows(
                 IdempotencyConflictException.class,
