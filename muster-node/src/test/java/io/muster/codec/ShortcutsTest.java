@@ -40,12 +40,29 @@ class ShortcutsTest {
             @Added(level = 2) String note,
             String name) {}
 
+    record Reply(long id, @Added(level = 2) String reason) {}
+
+    record LaterReply(
+            long id,
+            @Added(level = 2) String reason,
+            @Added(level = Added.COMPLETE_FROM) String first) {}
+
     record Inner(String text) {}
 
     record Outer(String before, Inner inner) {}
 
     private static <T> TypeCodec<T> codec(Class<T> type, ValueCodec<?>... codecs) {
         return new Codecs(List.of(codecs)).of(type, "value");
+    }
+
+    @Test
+    void anOlderReaderDiscardsAnAddedComponentBesideAnUnsetOne() {
+        TypeCodec<LaterReply> later = codec(LaterReply.class);
+        byte[] bytes = later.encode(new LaterReply(7, null, "run"));
+
+        assertEquals(new Reply(7, null), codec(Reply.class).decode(bytes));
+        assertEquals(new LaterReply(7, null, "run"), later.decode(bytes));
+        assertArrayEquals(codec(Reply.class).encode(new Reply(7, null)), later.encode(new LaterReply(7, null, null)));
     }
 
     @Test

@@ -43,6 +43,9 @@ public final class Members {
      */
     private final long added;
 
+    /** The bits of {@link #added} whose fields are encoded with all earlier ones. */
+    private final long completing;
+
     /** For each member, an unboxed getter if it is a {@code long}, and otherwise null. Most rows have many longs. */
     private final MemberAccess.@Nullable LongGetter[] numbers;
 
@@ -98,11 +101,10 @@ public final class Members {
 
     /** Creates the members of a class. {@code removed} handles stored members that the class lacks. */
     public Members(String owner, List<Member> members, @Nullable RemovedMembers removed) {
-        this(owner, members, removed, new BitSet());
+        this(owner, members, removed, new BitSet(), new BitSet());
     }
 
-    Members(String owner, List<Member> members, @Nullable RemovedMembers removed, BitSet added) {
-
+    Members(String owner, List<Member> members, @Nullable RemovedMembers removed, BitSet added, BitSet completing) {
         this.owner = owner;
         this.removed = removed;
         this.kept = KeptMembers.of(removed == null ? Void.class : removed.type());
@@ -111,6 +113,7 @@ public final class Members {
             throw new IllegalArgumentException(owner + " has an added component after the 64th: use a nested record");
         }
         this.added = added.isEmpty() ? 0 : added.toLongArray()[0];
+        this.completing = completing.isEmpty() ? 0 : completing.toLongArray()[0];
         this.numbers = new MemberAccess.@Nullable LongGetter[list.length];
         for (int i = 0; i < list.length; i++) {
 
@@ -276,7 +279,8 @@ public final class Members {
                 omitted |= Long.lowestOneBit(left);
             }
         }
-        return omitted;
+        long last = Long.highestOneBit(completing & ~omitted);
+        return last == 0 ? omitted : omitted & -last;
     }
 
     private static boolean has(long bits, int index) {

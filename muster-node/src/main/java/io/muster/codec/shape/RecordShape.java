@@ -40,6 +40,7 @@ public final class RecordShape implements Shape<Object> {
     private final RemovedMembers removed;
     private final MemberDefaults defaults;
     private final BitSet added = new BitSet();
+    private final BitSet completing = new BitSet();
     private boolean mutable;
     private MemberAccess.@Nullable Factory blank;
     private Members members;
@@ -64,7 +65,9 @@ public final class RecordShape implements Shape<Object> {
         defaults = new MemberDefaults(type);
         RecordComponent[] components = type.isRecord() ? type.getRecordComponents() : new RecordComponent[0];
         for (int i = 0; i < components.length; i++) {
-            added.set(i, components[i].isAnnotationPresent(Added.class));
+            Added mark = components[i].getAnnotation(Added.class);
+            added.set(i, mark != null);
+            completing.set(i, mark != null && mark.level() >= Added.COMPLETE_FROM);
         }
         members = new Members(name, List.of(), null);
         factory = arguments -> {
@@ -79,7 +82,7 @@ public final class RecordShape implements Shape<Object> {
 
     /** Supplies the members and the constructor of the class. {@code fields} lists each member's field. */
     void complete(List<Members.Member> components, MemberAccess.Factory canonical, List<Field> fields) {
-        members = new Members(name, components, removed, added);
+        members = new Members(name, components, removed, added, completing);
         factory = canonical;
         restore = new ConstructorRestore(type, members, canonical, fields);
     }
