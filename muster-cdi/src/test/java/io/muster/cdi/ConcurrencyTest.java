@@ -47,6 +47,7 @@ class ConcurrencyTest {
     }
 
     @Test
+    @DeterminismReviewed("MUSTER-1134: the readers clear their copies on purpose")
     void readsAndAppliesNeverRaceOnAHashMap() throws Exception {
         try (Container container = Container.of(Pairs.class);
                 ExecutorService threads = Executors.newCachedThreadPool()) {
