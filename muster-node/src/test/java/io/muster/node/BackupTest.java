@@ -297,6 +297,9 @@ final class BackupTest {
         byte[] backup = backupOfOneTransfer();
         restore("new1", backup);
         restore("new2", backup);
+        List.of(member("other", 1), member("other", 2), member("new", 3)).forEach(this::start);
+        awaitThreeVoters("default");
+        stop();
         start(member("new", 3));
         assertFails(BackupException.Reason.REFUSED, "[n3] already run a cluster", () -> startUntilAnswered(2));
         assertFails(BackupException.Reason.REFUSED, "[n3] already run a cluster", () -> startUntilAnswered(1));

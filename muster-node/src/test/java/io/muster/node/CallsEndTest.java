@@ -272,7 +272,7 @@ class CallsEndTest extends WithCluster {
 
     @Test
     void writeWithoutALeaderTimesOutWithNoQuorum() {
-        cluster = Cluster.of(directory, 3);
+        cluster = Cluster.of(directory, 3).formed(3);
         Cluster.Member alone = cluster.start(0);
         assertThrows(NoQuorumException.class, () -> alone.write("x", WriteOptions.of(Duration.ofMillis(200))));
     }

@@ -55,6 +55,7 @@ class WireCountersTest {
             Map<String, CommandHandler> groups = Map.of(Cluster.GROUP, new Journal());
             nodes.add(new NodeAssembly(cluster.config(i), groups, 0, NodeEnvironment.REAL).start());
         }
+        nodes.getFirst().awaitLeader(Cluster.GROUP, Cluster.TIMEOUT);
         write("before");
     }
 

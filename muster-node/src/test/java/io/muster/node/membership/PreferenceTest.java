@@ -40,7 +40,7 @@ class PreferenceTest extends WithCluster {
 
     @Test
     void nodeWithTheHighestLeadershipPriorityEventuallyBecomesLeader() {
-        cluster = Cluster.of(directory, 3);
+        cluster = Cluster.of(directory, 3).formed(3);
         cluster.start(0);
         cluster.start(1);
         cluster.leader().write("before the preferred one has come");
