@@ -170,6 +170,7 @@ class RollingReleaseTest {
         for (int i = 0; i < 3; i++) {
             start(i, OldShelf.class);
         }
+        nodes.get(0).get(Cluster.class).when().online().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertEquals(5, nodes.get(0).get(OldShelf.class).put(5));
         Container released = release(0, NewShelf.class, Hasty.class);
         assertInstanceOf(NotReadyException.class, released.get(Hasty.class).refusal(), "the leader has met all");
