@@ -86,6 +86,7 @@ class LoadingMapTest extends ClientFixture {
                 key -> map("n3").keySet().retainAll(List.of()),
                 key -> map(CLIENT).keySet().removeIf(key::equals),
                 key -> map("n3").entrySet().removeIf(entry -> entry.getKey().equals(key)),
+                key -> map("n3").compute(key, (same, value) -> null),
                 key -> map("n3").clear(),
                 key -> on("n3").collections().delete("quotes"));
         for (Consumer<String> removal : removals) {

@@ -129,14 +129,16 @@ record Loader<V>(Slots<V> slots, Bytes key, Supplier<@Nullable V> source, long t
 
     /** Invalidates the running loads of a map. A removal that scans the entries would not find them. */
     static void invalidateAll(DataAccess access) {
-        boolean recorded = access.at(Consistency.LINEARIZABLE)
-                        .read(new DataQuery.Find(Bytes.EMPTY))
-                        .number()
-                != 0;
-        if (recorded) {
+        if (areRecorded(access)) {
             access.checkWritable();
             var _ = aside(() -> access.group().call(new DataCommand.InvalidateLoads(access.name())));
         }
+    }
+
+    /** Returns whether the group records removals, which it does from its first load on. */
+    static boolean areRecorded(DataAccess access) {
+        DataQuery.Found found = access.at(Consistency.LINEARIZABLE).read(new DataQuery.Find(Bytes.EMPTY));
+        return found.number() != 0;
     }
 
     private static DataReply aside(Supplier<DataReply> write) {

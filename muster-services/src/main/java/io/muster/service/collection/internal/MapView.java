@@ -148,7 +148,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
 
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
-        return slots.compute(keys.encode(key), present -> function.apply(key, present));
+        return slots.computeOrRemove(keys.encode(key), present -> function.apply(key, present));
     }
 
     @Override

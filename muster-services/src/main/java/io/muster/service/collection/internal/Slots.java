@@ -115,9 +115,20 @@ record Slots<V>(DataAccess access, Element<V> values) {
         return compute(key, function, 0);
     }
 
+    /** Like {@code compute}, but a result of null also invalidates the running loads of an absent entry. */
+    @Nullable
+    V computeOrRemove(Bytes key, Function<@Nullable V, @Nullable V> function) {
+        return compute(key, function, 0, true);
+    }
+
     /** Like the other {@code compute}, with a time to live for an entry that it creates. */
     @Nullable
     V compute(Bytes key, Function<@Nullable V, @Nullable V> function, long ttlMillis) {
+        return compute(key, function, ttlMillis, false);
+    }
+
+    private @Nullable V compute(
+            Bytes key, Function<@Nullable V, @Nullable V> function, long ttlMillis, boolean removesAbsent) {
         access.checkWritable();
         access.refuseKey("an update by a function");
         Runnable limit = access.contentionLimit();
@@ -127,7 +138,9 @@ record Slots<V>(DataAccess access, Element<V> values) {
             V value = function.apply(values.decodeOrNull(before));
             Bytes after = encode(value);
             long ttl = before == null ? ttlMillis : DataCommand.KEEP_TTL;
-            if (Objects.equals(before, after)
+            // The removal of an absent entry is written if that can invalidate a load.
+            boolean invalidates = before == null && after == null && removesAbsent && Loader.areRecorded(access);
+            if ((Objects.equals(before, after) && !invalidates)
                     || !(access.swap(key, before, after, ttl) instanceof DataReply.Unchanged present)) {
                 return value;
             }
