@@ -93,8 +93,6 @@ public interface Group {
      * command or read in between, or none is. They share one {@link ApplyContext}, and together they are subject to
      * {@code muster.limits.command-size}. In all other respects this is one {@link #submit}.
      *
-     * <p>The call fails with {@link NotReadyException} while a member runs a release without bulk writes.
-     *
      * @param commands the bytes of at least one command
      * @param options the timeout, command id and idempotency key of the whole entry
      * @return a future that completes with the result of each command, or exceptionally with a {@link MusterException}
