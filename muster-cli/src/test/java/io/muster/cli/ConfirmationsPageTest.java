@@ -10,6 +10,8 @@ import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -83,6 +85,48 @@ class ConfirmationsPageTest extends DashboardCase {
         assertEquals(1, Collections.frequency(requests, "schedules/trigger"));
         browser.click("#schedule-list button", "report");
         browser.awaitText("#run-list", "manual");
+    }
+
+    @Test
+    void aRequestThatTheBrowserSendsTwiceRunsOnce() {
+        startThree();
+        IntSupplier runs = () -> services.schedules().records("report").size();
+        open("schedules");
+        browser.awaitText("#schedule-list button", "Run now");
+        awaitRefreshes(record(), 2);
+        int before = runs.getAsInt();
+        AtomicInteger copies = new AtomicInteger();
+        node.interference = (request, api) -> {
+            if (!request.path().equals("schedules/trigger")) {
+                return api.handle(request);
+            } else if (copies.incrementAndGet() > 1) {
+                // A load balancer passes the second copy to another node.
+                return cluster.on("n2").api.handle(request);
+            }
+            var _ = api.handle(request);
+            TestCluster.until("the first copy has run", () -> runs.getAsInt() == before + 1);
+            throw new IllegalStateException("the server closes the connection without a header");
+        };
+        browser.click("#schedule-list button", "Run now");
+        browser.awaitText(NOTICE, "its second copy has not run");
+        browser.awaitText(NOTICE, "outcome unknown");
+        awaitRefreshes(record(), 2);
+        assertEquals(List.of(2, before + 1), List.of(copies.get(), runs.getAsInt()));
+    }
+
+    @Test
+    void aQuestionThatIsAnsweredLateSparesTheNextRun() {
+        startOne();
+        orders("a");
+        open("workflows");
+        hold("workflows/terminate"::equals);
+        browser.click("#executions button", "Terminate");
+        workflows.execution("order", "a").terminate("");
+        workflows.execution("order", "a").delete();
+        orders("a");
+        released.complete(true);
+        browser.awaitText(NOTICE, "has been restarted or replaced");
+        assertEquals(1, count("order", WorkflowState.WAITING));
     }
 
     @Test

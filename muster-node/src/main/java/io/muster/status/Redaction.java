@@ -11,9 +11,15 @@ public final class Redaction {
     private static final Pattern FROM_PATH = Pattern.compile(
             "(?s)(?<!\\S)(?<!workflow )(?!" + NO_PATH + ")[^\\s/\\\\]*+[/\\\\].*?(?=\\. MUSTER-\\d{4} |\\z)");
 
+    /** Matches the end of a conventional class name. */
+    private static final String CLASS = "\\.\\p{Lu}[\\w$]*+|Exception|Error|Failure";
+
+    /** Matches any other class name, where the text of a failure has one: it has a package, or a capital letter. */
+    private static final String ODD_CLASS = "(?<=^|: |threw |with )(?:(?:[\\w$]++\\.)++[\\w$]++|\\p{Lu}[\\w$]*+)";
+
     /** Matches the end of an exception's class name (group 1), and the message and causes that follow it. */
     private static final Pattern EXCEPTION_MESSAGE =
-            Pattern.compile("(?s)((?:\\.\\p{Lu}[\\w$]*|Exception|Error|Failure))(?::|[;,]? \\(?caused by) .*");
+            Pattern.compile("(?sU)(" + CLASS + "|" + ODD_CLASS + ")(?::|[;,]? \\(?caused by) .*");
 
     /**
      * Matches the recorded and the new arguments in the message of an execution whose replay passed other arguments.

@@ -2,6 +2,7 @@ package io.muster.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,5 +36,13 @@ class RedactionTest {
         assertEquals(
                 "slot 1 records activity 'a' with other arguments than the code passes",
                 Redaction.withoutValues("slot 1 records activity 'a' with (4111), but the code passes (4112)"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Declined", "Till$Declined", "a.b.c", "com.acme.Überzogen", "com.acme.拒否"})
+    void anyClassNameEndsAFailure(String type) {
+        for (String before : List.of("", "the code threw ", "activity 'a' failed in attempt 2: ")) {
+            assertEquals(before + type, Redaction.withoutValues(before + type + ": card 4111"));
+        }
     }
 }

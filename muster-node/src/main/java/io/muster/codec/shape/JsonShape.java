@@ -175,7 +175,7 @@ public record JsonShape(Type type, JsonBinding binding, JsonBinding unlimited, J
             try {
                 value(tree);
             } catch (IllegalArgumentException e) {
-                throw refusal("cannot be read from its own JSON", e, " (" + e.getMessage() + ")");
+                throw refusal("cannot be read from its own JSON", e, " (" + e + ")");
             }
         } else if (out.readsBack()) {
             Object written = tree;

@@ -5,9 +5,13 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Handles what the application's code throws, which may be any {@link Throwable} and may itself be faulty. */
 public final class UserFailures {
+    /** Matches the text of an exception that stands for one of another class. */
+    private static final Pattern NAMED = Pattern.compile("(?s)(?:\\p{Ll}\\w*+\\.)++\\p{Lu}[\\w$]*+(?:: .*)?");
+
     private UserFailures() {}
 
     /**
@@ -21,10 +25,17 @@ public final class UserFailures {
         return thrown;
     }
 
-    /** Returns the text of a failure, or its class name if its {@code toString} fails too. */
+    /**
+     * Returns the text of a failure, or its class name if its {@code toString} fails too. The text begins with a class
+     * name even if that method is overridden, because callers without the right to values see only that name.
+     */
     public static String describe(Throwable thrown) {
         try {
-            return String.valueOf(thrown.toString());
+            String name = thrown.getClass().getName();
+            String text = String.valueOf(thrown.toString());
+            boolean named =
+                    (text + ": ").startsWith(name + ": ") || NAMED.matcher(text).matches();
+            return named ? text : name + ": " + text;
         } catch (Throwable faulty) {
             return thrown.getClass().getName();
         }

@@ -58,6 +58,7 @@ public final class JobOperations {
      * @param enqueued when it was enqueued
      * @param waitingFor what it waits for other than a time, or the empty string
      * @param failure its latest failure, or the empty string
+     * @param runId the id that tells it from a later job with the same key
      */
     public record JobSummary(
             String type,
@@ -68,7 +69,22 @@ public final class JobOperations {
             Optional<Instant> nextTry,
             Instant enqueued,
             String waitingFor,
-            String failure) {}
+            String failure,
+            String runId) {
+        /** Creates the summary that a node of the previous release sends, whose run id is empty. */
+        public JobSummary(
+                String type,
+                String key,
+                String call,
+                WorkflowState state,
+                int attempts,
+                Optional<Instant> nextTry,
+                Instant enqueued,
+                String waitingFor,
+                String failure) {
+            this(type, key, call, state, attempts, nextTry, enqueued, waitingFor, failure, "");
+        }
+    }
 
     /**
      * One page of a {@linkplain #search search}.

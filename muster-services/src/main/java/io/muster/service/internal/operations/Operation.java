@@ -213,17 +213,20 @@ public enum Operation {
             "workflows/published", "type! key!", "Returns the published values by name. They are null for a monitor.")),
     WORKFLOWS_EXPORT(change(
             "workflows/export", "type! key!", "Returns the history for a replay in a test, with no value masked.")),
-    WORKFLOWS_CANCEL(change("workflows/cancel", "type! key!", "Cancels an execution; its compensations run.")),
-    WORKFLOWS_TERMINATE(change("workflows/terminate", "type! key! reason", "Ends an execution without compensations.")),
-    WORKFLOWS_RESUME(change("workflows/resume", "type! key!", "Replays a parked execution.")
+    WORKFLOWS_CANCEL(change("workflows/cancel", "type! key! runId", "Cancels an execution; its compensations run.")),
+    WORKFLOWS_TERMINATE(
+            change("workflows/terminate", "type! key! reason runId", "Ends an execution without compensations.")),
+    WORKFLOWS_RESUME(change("workflows/resume", "type! key! runId", "Replays a parked execution.")
             .verb("the execution is resumed")),
     WORKFLOWS_RETRY(change(
             "workflows/retry",
-            "type! key! slot anew",
+            "type! key! slot anew runId",
             "Continues a failed or parked execution from its failed step, or from a slot.")),
-    WORKFLOWS_RESTART(change("workflows/restart", "type! key!", "Runs a closed or parked execution again from the top.")
-            .verb("the execution is restarted")),
-    WORKFLOWS_DELETE(change("workflows/delete", "type! key!", "Deletes a closed execution, so that its key is free.")),
+    WORKFLOWS_RESTART(
+            change("workflows/restart", "type! key! runId", "Runs a closed or parked execution again from the top.")
+                    .verb("the execution is restarted")),
+    WORKFLOWS_DELETE(
+            change("workflows/delete", "type! key! runId", "Deletes a closed execution, so that its key is free.")),
     WORKFLOWS_APPLY(change(
             "workflows/apply",
             "action! dryRun all cause " + Declaration.FILTER + " withoutJobs targets",

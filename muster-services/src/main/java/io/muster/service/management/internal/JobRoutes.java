@@ -111,7 +111,8 @@ record JobRoutes(Supplier<Services> services) {
                 nextTry,
                 info.started(),
                 nextTry.isPresent() ? "" : info.waitingFor(),
-                info.failure());
+                info.failure(),
+                info.runId());
     }
 
     private static String typeOf(Arguments in) {

@@ -85,6 +85,7 @@ public final class ManagementApi {
     private final MusterNode node;
     private final Access access;
     private final EventLog events;
+    private final @Nullable ChangeIds changeIds;
     private final long perMinute;
     private final RateLimit changes;
     private final RateLimit refusals;
@@ -113,6 +114,8 @@ public final class ManagementApi {
         node = services.node();
         Instant started = node.host().clock().instant();
         access = new Access(node);
+        // A client has no route that changes anything.
+        changeIds = node.config().client() ? null : new ChangeIds(node);
         EventLog log = new EventLog(node.host(), started);
         log.watch(CountLimits.of(node));
         events = log;
@@ -226,6 +229,10 @@ public final class ManagementApi {
         ApiResponse response;
         try {
             Access.check(arguments.caller, request);
+            // A second copy must not be reported as refused, so this precedes the rate limit.
+            if (change && changeIds != null) {
+                changeIds.claim(request);
+            }
             if (change && !changes.tryAcquire()) {
                 throw new Rejection(
                         429,

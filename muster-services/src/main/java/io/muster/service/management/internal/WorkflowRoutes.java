@@ -287,7 +287,9 @@ record WorkflowRoutes(Supplier<Services> services) {
     }
 
     private WorkflowExecution execution(Arguments in) {
-        return workflows().execution(in.text("type"), in.text("key"));
+        return in.text("runId").isEmpty()
+                ? workflows().execution(in.text("type"), in.text("key"))
+                : ((WorkflowClient) workflows()).run(in.text("type"), in.text("key"), in.text("runId"));
     }
 
     private Workflows workflows() {

@@ -80,7 +80,7 @@ public final class BulkActions {
                 requireCancellable(info);
             }
             if (!dryRun) {
-                apply(engine.execution(info.type(), info.key()), action, info, scope.apply(info));
+                apply(runOf(engine, info), action, info, scope.apply(info));
             } else if (action == WorkflowSearch.Action.RETRY) {
                 var unused = engine.execution(info.type(), info.key()).previewRetry(-1, false);
             }
@@ -93,10 +93,16 @@ public final class BulkActions {
             WorkflowEngine engine, WorkflowPage page, Predicate<WorkflowInfo> only, boolean dryRun) {
         return onPage(page, info -> info.state().closed() && only.test(info), dryRun, info -> {
             if (!dryRun) {
-                engine.execution(info.type(), info.key()).delete();
+                runOf(engine, info).delete();
             }
             return Optional.empty();
         });
+    }
+
+    /** Returns the run that a search has found. Another start may take its key at any time. */
+    private static StoredExecution runOf(WorkflowEngine engine, WorkflowInfo info) {
+        String first = engine.firstRunIdOf(info.type(), info.key(), info.runId());
+        return engine.execution(info.type(), info.key()).boundTo(first);
     }
 
     /** Runs an action on the wanted executions. The action returns or throws its refusal. */

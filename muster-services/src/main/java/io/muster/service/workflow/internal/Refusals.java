@@ -32,6 +32,15 @@ public final class Refusals {
                         + " has its key. Give each start its own key, or get a handle by key to reach the later one");
     }
 
+    /** Returns the exception for an operator's action on a run that no longer has its key. */
+    static ServiceException otherRun(String type, String key) {
+        return new ServiceException(
+                ServiceCodes.NO_SUCH_EXECUTION,
+                ServiceException.Reason.NOT_FOUND,
+                "workflow " + type + "/" + key + " has been restarted or replaced, and its new run is unchanged: look"
+                        + " at that run first");
+    }
+
     /** Returns the exception for an execution of which only the key is kept. */
     public static ServiceException evicted(WorkflowInfo info) {
         return new ServiceException(

@@ -5,6 +5,7 @@ import io.muster.codec.TypeCodec;
 import io.muster.codec.view.JsonValues;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.internal.builds.Unreadable;
@@ -331,7 +332,8 @@ final class RunContext implements WorkflowContext {
             code.run();
         } catch (Exception e) {
             throw new IllegalStateException(
-                    "the code given to start threw " + e + ": let it call one activity, and use the result after join",
+                    "the code given to start threw " + UserFailures.describe(e)
+                            + ": let it call one activity, and use the result after join",
                     e);
         } finally {
             captured = null;

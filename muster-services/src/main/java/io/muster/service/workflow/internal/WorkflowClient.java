@@ -277,6 +277,18 @@ public final class WorkflowClient implements Workflows {
         return new ExecutionClient(this, Names.check("workflow", type), key);
     }
 
+    /** Like {@link #execution}, for one run. Its calls cannot reach a later start that has taken the key. */
+    public WorkflowExecution run(String type, String key, String runId) {
+        String first =
+                engine().firstRunIdOf(Names.check("workflow", type), Names.check("workflow execution", key), runId);
+        return new ExecutionClient(this, type, key) {
+            @Override
+            String firstRunId() {
+                return first;
+            }
+        };
+    }
+
     @Override
     public WorkflowPage list(WorkflowQuery query) {
         return engine().list(query);

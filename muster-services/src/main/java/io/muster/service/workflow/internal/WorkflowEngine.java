@@ -163,6 +163,15 @@ public interface WorkflowEngine {
      */
     StoredExecution execution(String type, String key);
 
+    /** Returns the id that {@linkplain StoredExecution#boundTo binds} calls to a run. Throws if that run is gone. */
+    default String firstRunIdOf(String type, String key, String runId) {
+        Snapshot found = find(type, key).orElseThrow(() -> Refusals.unknown(type, key));
+        if (!found.info().runId().equals(runId)) {
+            throw Refusals.otherRun(type, key);
+        }
+        return found.firstRunId();
+    }
+
     /** Like {@link StoredExecution#await}, for an execution that the current application call has just created. */
     default Snapshot awaitCreated(String type, String key, Launched run, Duration limit) throws InterruptedException {
         return execution(type, key).boundTo(run.firstRunId()).await(limit);

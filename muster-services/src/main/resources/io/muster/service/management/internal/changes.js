@@ -1,6 +1,6 @@
 // Sends all changes. Each ends as done, as nothing to do, as refused, or as unknown. A change is stored in the tab from
 // before it is sent until its outcome is known, so that neither a closed dialog nor a reload loses its key.
-import { banner, button, byId, call, element, may, refresh, show, state, time } from './common.js';
+import { banner, button, byId, call, element, may, randomId, refresh, show, state, time } from './common.js';
 
 const STORE = 'muster-changes';
 const KEPT_MAX = 20;
@@ -60,8 +60,7 @@ export function change(request) {
   const id = idOf(request);
   if (running.has(id)) return running.get(id);
   const earlier = kept().find(each => idOf(each) === id && isRepeatable(each));
-  // randomUUID needs HTTPS.
-  const key = request.parameters[request.keyName] || 'dashboard-' + crypto.getRandomValues(new Uint32Array(4)).join('-');
+  const key = request.parameters[request.keyName] || randomId();
   const sent = earlier ?? { ...request, key, at: Date.now(), reason: 'The page was left before the answer came.' };
   try {
     if (!earlier && kept().length >= KEPT_MAX) throw new Error(`${KEPT_MAX} changes have an unknown outcome. Dismiss some first.`);

@@ -104,6 +104,9 @@ export function loader(id, advice = () => '') {
 /** Returns the advice of a loader for a view whose check box selects the local replica. */
 export const offerLocal = id => () => byId(id).checked ? '' : ' Without a quorum, select "This node\'s copy".';
 
+// randomUUID needs HTTPS.
+export const randomId = () => 'dashboard-' + crypto.getRandomValues(new Uint32Array(4)).join('-');
+
 export const isJob = type => type.startsWith('job:');
 
 export const fact = (name, value) => element('div', '', element('small', '', name), value);
@@ -128,6 +131,8 @@ export async function send(path, parameters = {}, method = 'GET', body = undefin
     body,
     headers: {
       'Muster-Request': 'dashboard',
+      // The browser sends a request again by itself if its connection ends before the answer.
+      ...(method !== 'GET' && { 'Muster-Change-Id': randomId() }),
       ...(token && { Authorization: 'Bearer ' + token }),
       ...(body && { 'Content-Type': 'application/json' }),
     },

@@ -16,12 +16,15 @@ const some = (...children) => children.filter(Boolean);
 let page = { hash: null };
 
 /** Returns a line for each recorded step that a retry runs again. */
-export async function stepsOfRetry(parameters) {
+export async function stepsOfRetry({ runId, ...parameters }) {
   const steps = await call('workflows/retry-preview', parameters);
   const lines = steps.slice(0, LISTED).map(step => `${step.name}, step ${step.slot}`
     + `${step.key === parameters.key ? '' : ' of the child ' + step.type}: ${step.newKey ? 'new' : 'same'} key`);
   return steps.length > LISTED ? [...lines, `and ${steps.length - LISTED} more`] : lines;
 }
+
+/** Names the run that the page shows, so that an action cannot reach a later one with its key. */
+const runOf = ({ type, key, runId }) => ({ type, key, ...runId && { runId } });
 
 function retry(label, parameters, warning = '') {
   return [label, 'workflows/retry', parameters, async () => {
@@ -36,21 +39,21 @@ export function repairs(run) {
   const { type, key } = run;
   if (isJob(type)) {
     return [
-      offers(run, 'retry') && ['Retry', 'workflows/retry', { type, key }],
-      offers(run, 'cancel') && ['Cancel', 'workflows/cancel', { type, key }, `Cancel ${key}? A running attempt may have had its effect.`],
+      offers(run, 'retry') && ['Retry', 'workflows/retry', runOf(run)],
+      offers(run, 'cancel') && ['Cancel', 'workflows/cancel', runOf(run), `Cancel ${key}? A running attempt may have had its effect.`],
     ];
   }
   return [
-    offers(run, 'retry') && retry('Retry', { type, key }),
-    offers(run, 'resume') && ['Resume', 'workflows/resume', { type, key }],
-    offers(run, 'cancel') && ['Cancel', 'workflows/cancel', { type, key },
+    offers(run, 'retry') && retry('Retry', runOf(run)),
+    offers(run, 'resume') && ['Resume', 'workflows/resume', runOf(run)],
+    offers(run, 'cancel') && ['Cancel', 'workflows/cancel', runOf(run),
       run.cancelRequested && run.state !== 'PARKED' ? `Cancel ${key} again, and end its cleanup?` : `Cancel ${key} and run its compensations?`],
-    offers(run, 'terminate') && ['Terminate', 'workflows/terminate', { type, key }, `End ${key} without running its compensations?`],
+    offers(run, 'terminate') && ['Terminate', 'workflows/terminate', runOf(run), `End ${key} without running its compensations?`],
   ];
 }
 
-export const deletion = ({ type, key, ...run }) => offers(run, 'delete')
-  && ['Delete', 'workflows/delete', { type, key }, `Delete ${key} and its history permanently, so that its key is free?`];
+export const deletion = run => offers(run, 'delete')
+  && ['Delete', 'workflows/delete', runOf(run), `Delete ${run.key} and its history permanently, so that its key is free?`];
 
 async function download({ type, key }) {
   try {
@@ -70,7 +73,7 @@ function buttons(run) {
     ...repairs(run),
     isOpen(run) && button('Signal…', '', () => openDialog('signal', run)),
     isOpen(run) && button('Request…', '', () => openDialog('request', run)),
-    offers(run, 'restart') && ['Restart', 'workflows/restart', { type, key }, `Run all steps of ${key} again?`],
+    offers(run, 'restart') && ['Restart', 'workflows/restart', runOf(run), `Run all steps of ${key} again?`],
     deletion(run),
     offers(run, 'export') && button('Export', '', () => download(run)));
 }
@@ -115,7 +118,7 @@ function row(run, step, axis) {
   const id = `${step.round} ${step.slot}`;
   const name = step.kind === 'CHILD' && step.key
     ? Object.assign(element('a', 'link', step.name), { href: pageOf({ type: step.name, key: step.key }) }) : step.name;
-  const from = { type: run.type, key: run.key, slot: step.slot };
+  const from = { ...runOf(run), slot: step.slot };
   // Only an engine that can export a history can also retry from a step.
   const again = offers(run, 'retry') && offers(run, 'export') && !isJob(run.type) && !step.replaced && !step.compensation ? [retry('Retry from here', from),
     step.key && step.outcome !== 'OK' && retry('Do anew', { ...from, anew: true }, 'A step whose answer was lost has its effect twice. ')] : [];

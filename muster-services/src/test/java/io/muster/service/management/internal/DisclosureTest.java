@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.json.Json;
+import io.muster.service.internal.UserFailures;
 import io.muster.service.outbox.OutboxDeadLetter;
 import java.time.Instant;
 import java.util.List;
@@ -31,5 +32,22 @@ class DisclosureTest {
     void aDeadLetterOfTheOutboxLosesTheMessageOfItsException() {
         var letter = new OutboxDeadLetter("1", "job", "mail/1", Instant.EPOCH, "it threw " + FAILURE, 0);
         assertTrue(Json.write(new Disclosure(false).of(letter)).contains("\"it threw java.io.IOException\""));
+    }
+
+    @SuppressWarnings("OverrideThrowableToString")
+    private static final class Declined extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public String toString() {
+            return "card 4111 was declined";
+        }
+    }
+
+    @Test
+    void anExceptionThatDescribesItselfShowsOnlyItsClass() {
+        String stored = UserFailures.describe(new Declined());
+        assertEquals(Declined.class.getName(), new Disclosure(false).of(stored));
+        assertTrue(stored.endsWith("card 4111 was declined"), stored);
     }
 }

@@ -20,10 +20,13 @@ import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowOptions;
+import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
+import io.muster.service.workflow.internal.WorkflowClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -34,11 +37,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the routes for operators change, and what they report about it. */
 @Tag("slow")
@@ -150,6 +157,45 @@ class OperatorActionsTest {
                 Stream.of("a", "b", "later", "reused").map(this::state).toList());
         admin.post("workflows/apply?action=terminate", "{\"targets\":[]}").is(200, "\"changed\":0");
         admin.post("workflows/apply?action=terminate", "{\"targets\":[\"a\"]}").is(400, "type, key and runId");
+    }
+
+    private void replace(String key) {
+        workflows.execution("order", key).terminate("");
+        workflows.execution("order", key).delete();
+        start("wait", key);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CANCEL, true", "CANCEL, false", "TERMINATE, true", "TERMINATE, false"})
+    void aBulkActionSparesARunThatTakesTheKeyMeanwhile(WorkflowSearch.Action action, boolean beforeTheCheck) {
+        start("wait", "a");
+        WorkflowPage found = workflows.search(WorkflowSearch.ALL);
+        if (beforeTheCheck) {
+            replace("a");
+        }
+        // The scope is asked for between the check of a run and its change.
+        Function<WorkflowInfo, WorkflowSearch> scope = _ -> {
+            if (!beforeTheCheck) {
+                replace("a");
+            }
+            return WorkflowSearch.ALL;
+        };
+        var result = ((WorkflowClient) workflows).applyToPage(action, () -> found, scope, false);
+        assertEquals(0, result.progress().changed());
+        assertEquals(WorkflowState.WAITING, state("a"));
+        assertFalse(workflows.execution("order", "a").describe().cancelRequested());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cancel", "terminate", "resume", "retry", "restart", "delete"})
+    void anActionOnOneRunSparesALaterOne(String action) {
+        start("wait", "a");
+        String run = "?type=order&key=a&runId="
+                + workflows.execution("order", "a").describe().runId();
+        replace("a");
+        admin.post("workflows/" + action + run, "").is(404, "has been restarted or replaced");
+        String later = workflows.execution("order", "a").describe().runId();
+        admin.post("workflows/terminate?type=order&key=a&runId=" + later, "").is(200, "done");
     }
 
     @Test

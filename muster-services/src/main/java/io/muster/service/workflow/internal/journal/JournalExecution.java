@@ -99,8 +99,11 @@ record JournalExecution(
     }
 
     private JournalReply call(JournalCommand command, WriteOptions options) {
-        CallContexts.Values context = firstRunId == null ? null : new BoundRun(key, firstRunId).context();
-        return engine.checked(key, command, client.call(shard(), command, context, options));
+        return engine.checked(key, command, client.call(shard(), command, context(), options));
+    }
+
+    private CallContexts.@Nullable Values context() {
+        return firstRunId == null ? null : new BoundRun(key, firstRunId).context();
     }
 
     private ShardId shard() {
@@ -277,20 +280,21 @@ record JournalExecution(
     /** First cancels the ancestors that the search also selects, as cancelling their child would make them fail. */
     @Override
     public void cancelOnce(WorkflowInfo info, WorkflowSearch search) {
-        Deque<RunKey> line = new ArrayDeque<>(List.of(key));
+        Deque<RunKey> ancestors = new ArrayDeque<>();
         for (RunKey above = BulkActions.isChild(info) ? selectedParent(key, search) : null;
                 above != null;
                 above = selectedParent(above, search)) {
-            line.addFirst(above);
+            ancestors.addFirst(above);
         }
-        for (RunKey each : line) {
-            // With ancestors the reply is ignored: their cancellation may already have closed this execution.
-            if (line.size() == 1) {
-                engine.call(each, new JournalCommand.CancelOnce(each));
-            } else {
-                client.call(engine.shard(each), new JournalCommand.CancelOnce(each), client.options());
-            }
+        if (ancestors.isEmpty()) {
+            call(new JournalCommand.CancelOnce(key));
+            return;
         }
+        // The replies are ignored, because the cancellation of an ancestor may already have closed its descendants.
+        for (RunKey each : ancestors) {
+            client.call(engine.shard(each), new JournalCommand.CancelOnce(each), client.options());
+        }
+        client.call(shard(), new JournalCommand.CancelOnce(key), context(), client.options());
     }
 
     private @Nullable RunKey selectedParent(RunKey child, WorkflowSearch search) {
