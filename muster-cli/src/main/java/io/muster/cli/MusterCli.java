@@ -11,12 +11,14 @@ import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /**
  * The entry point of the command line, with its exit codes.
@@ -126,6 +128,15 @@ public final class MusterCli extends ClusterVerbs {
         output.out()
                 .println(
                         AutoComplete.bash("muster", Objects.requireNonNull(spec).commandLine()));
+    }
+
+    @Command(name = "help", description = "Describes the verbs of a subject, or one verb.")
+    void help(
+            @Parameters(paramLabel = "SUBJECT", description = "A subject that the main help lists, or a verb.")
+                    @Nullable
+                    List<String> words) {
+        CommandLine root = Objects.requireNonNull(spec).commandLine();
+        output.out().print(VerbGroups.help(root, Objects.requireNonNullElse(words, List.of())));
     }
 
     private int fail(Exception failure) {
