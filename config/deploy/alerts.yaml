@@ -13,8 +13,11 @@ groups:
           summary: "Prometheus cannot scrape {{ $labels.instance }}. Start the node, or repair the network."
           remedy: problems.md#node-absent
 
+      # A node that cannot be scraped may be the leader, as long as the others reach it.
       - alert: MusterNoLeader
-        expr: max by (job, group) (muster_raft_is_leader) < 1
+        expr: >
+          max by (job, group) (muster_raft_is_leader) < 1
+          unless on (job) (up == 0 unless on (job) muster_problems{kind=~"node-absent|no-quorum"} > 0)
         for: 1m
         labels:
           severity: critical
@@ -66,8 +69,9 @@ groups:
           summary: "{{ $labels.instance }} has replayed {{ $labels.write }} of group {{ $labels.group }} with changed code. See MUSTER-0621."
           remedy: problems.md#fork
 
+      # The first metric names the group, but is also 1 for a lasting standby, which has its own rule.
       - alert: MusterReleaseWaiting
-        expr: max by (job, group) (muster_release_waiting) > 0
+        expr: max by (job, group) (muster_release_waiting) > 0 and on (job) muster_problems{kind="switch-waiting"} > 0
         for: 1m
         labels:
           severity: critical
@@ -133,7 +137,7 @@ groups:
           remedy: problems.md#budget-filling
 
       - alert: MusterSnapshotsFailing
-        expr: increase(muster_snapshot_total{outcome="failed"}[1h]) > 0
+        expr: muster_problems{kind="snapshot-failing"} > 0
         for: 1m
         labels:
           severity: warning
@@ -141,13 +145,14 @@ groups:
           summary: "A snapshot failed on {{ $labels.instance }}, so its log keeps growing. See MUSTER-0204 in its log."
           remedy: problems.md#snapshot-failing
 
+      # By default, a call waits instead of being refused.
       - alert: MusterOverloaded
-        expr: rate(muster_overload_refused_total[5m]) > 0
+        expr: max without (kind) (rate(muster_overload_refused_total[5m]) > 0 or muster_problems{kind="overload"} > 0)
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} keeps refusing calls. Reduce the load, or make the writes faster."
+          summary: "{{ $labels.instance }} keeps refusing or delaying calls. Reduce the load, or make the writes faster."
           remedy: problems.md#overload
 
       - alert: MusterShardNearlyFull
@@ -169,30 +174,30 @@ groups:
           remedy: problems.md#work-paused
 
       - alert: MusterTaskNotRunning
-        expr: max by (job, kind) (muster_tasks_not_running{kind!="schedule"}) > 0
+        expr: max by (job) (muster_problems{kind="task-not-running"}) > 0
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "No node runs a {{ $labels.kind }}. See GET tasks of the management API, and deploy, repair or remove it."
+          summary: "No node runs a singleton or consumer. See GET tasks of the management API, and deploy, repair or remove it."
           remedy: problems.md#task-not-running
 
       - alert: MusterWorkAwaitsCode
-        expr: muster_work_awaiting_code > 0 or muster_tasks_not_running{kind="schedule"} > 0
+        expr: max without (kind) (muster_work_awaiting_code > 0 or muster_problems{kind="stranded-work"} > 0)
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has work that its build cannot run. See MUSTER-0970 in its log."
+          summary: "{{ $labels.instance }} has work or values that need another build. Run 'muster status' for the cause."
           remedy: problems.md#stranded-work
 
       - alert: MusterRelayStalled
-        expr: muster_relays_stalled > 0
+        expr: max without (kind) (muster_relays_stalled > 0 or muster_problems{kind="relay-stalled"} > 0)
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} cannot deliver messages between groups. See MUSTER-0868 in its log."
+          summary: "{{ $labels.instance }} cannot deliver messages between groups, or from the outbox. Run 'muster status' for the cause."
           remedy: problems.md#relay-stalled
 
       - alert: MusterActivitiesAbandoned
@@ -331,7 +336,7 @@ groups:
           remedy: problems.md#failed-work
 
       - alert: MusterNewOutboxDeadLetter
-        expr: max by (job) (delta(muster_problems{kind="outbox-dead-letters"}[5m])) > 0
+        expr: sum by (job) (increase(muster_outbox_refused_total[5m])) > 0
         labels:
           severity: warning
         annotations:

@@ -31,8 +31,8 @@ tests:
         values: 0+9x30
       - series: 'muster_disk_free_bytes{job="stock",instance="n1"}'
         values: 1000x30
-      - series: 'muster_snapshot_total{job="stock",instance="n1",outcome="failed"}'
-        values: 0+1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="snapshot-failing"}'
+        values: 1x30
       - series: 'muster_overload_refused_total{job="stock",instance="n1"}'
         values: 0+1x30
       - series: 'muster_tls_certificate_expiry_seconds{job="stock",instance="n1"}'
@@ -40,6 +40,8 @@ tests:
       - series: 'muster_tls_reload_failing{job="stock",instance="n1"}'
         values: 1x30
       - series: 'muster_release_waiting{job="stock",instance="n1"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="switch-waiting"}'
         values: 1x30
       - series: 'muster_release_switch_pending{job="stock",instance="n1"}'
         values: 1x30
@@ -72,6 +74,8 @@ tests:
       - series: 'muster_problems{job="stock",instance="n1",kind="entity-dead-letters"}'
         values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="outbox-dead-letters"}'
+        values: 1x30
+      - series: 'muster_outbox_refused_total{job="stock",instance="n1"}'
         values: 1+1x30
       - series: 'muster_work_failures_total{job="stock",instance="n1"}'
         values: 7+1x30
@@ -81,7 +85,7 @@ tests:
         values: 1x30
       - series: 'muster_relays_stalled{job="stock",instance="n1"}'
         values: 1x30
-      - series: 'muster_tasks_not_running{job="stock",instance="n1"}'
+      - series: 'muster_problems{job="stock",instance="n1",kind="task-not-running"}'
         values: 1x30
       - series: 'muster_work_awaiting_code{job="stock",instance="n1"}'
         values: 1x30
@@ -202,7 +206,7 @@ tests:
         values: 0x30
       - series: 'muster_relays_stalled{job="stock",instance="n1"}'
         values: 0x30
-      - series: 'muster_tasks_not_running{job="stock",instance="n1"}'
+      - series: 'muster_problems{job="stock",instance="n1",kind="task-not-running"}'
         values: 0x30
       - series: 'muster_work_awaiting_code{job="stock",instance="n1"}'
         values: 0x30

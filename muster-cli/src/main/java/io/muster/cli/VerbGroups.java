@@ -38,7 +38,9 @@ final class VerbGroups {
 
         String describe(Help help) {
             Map<String, Help> all = new LinkedHashMap<>();
-            help.subcommands().values().forEach(verb -> all.put(verb.commandSpec().name(), verb));
+            help.subcommands()
+                    .values()
+                    .forEach(verb -> all.put(verb.commandSpec().name(), verb));
             Map<String, Help> listed = new LinkedHashMap<>();
             verbs().forEach(verb -> listed.put(verb, Objects.requireNonNull(all.get(verb), verb)));
             return help.createHeading("%s:%n", title) + help.commandList(listed);
