@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Runs a benchmark on this machine. Data is written to target/bench and removed by the next run.
 #   bench.sh alternatives [NAME=VALUE ...] Muster beside what a team would run instead; needs redis-server and initdb on the PATH
-#       tables=collections,cache,jobs,workflows,start
-#       systems=muster,redis,zookeeper,db_scheduler,db_scheduler_standbys,dbos,dbos_standbys,hazelcast,plain
+#       tables=http,collections,cache,jobs,workflows,start
+#       systems=muster,redis,postgresql,zookeeper,db_scheduler,db_scheduler_standbys,dbos,dbos_standbys,hazelcast,plain
 #       rounds=3 seconds=30 warm-up=100          the seconds of a sample, and of each system's warm-up
 #       port=24000 flag=FLAG                     the first of 13 ports, and a flag for each JVM; flag may be repeated
+#   bench.sh http [NAME=VALUE ...] the table http: one Helidon resource on each store, and the rate of a cold cluster
 #   bench.sh loop [NAME=VALUE ...] saturated rates of a bean beside SOFAJRaft, with callers in a loop on the leader
 #       systems=bean,keyed,jraft                 also jraft_batched, baseline_bean and baseline_keyed; those with keys only write
 #       loads=writes,mixed                       also cloud_writes and cloud_mixed
@@ -21,7 +22,7 @@
 #   bench.sh clients             cost of 500 idle clients
 #   bench.sh growth [closed [fill secs [waits]]] a workflow with many long waits; a restart with many closed workflows
 #   bench.sh soak [jobs [in flight]] three node processes with default limits take three million jobs; exits 1 unless they stay steady
-# loop and overload need Linux and cc.
+# http, loop and overload need Linux, and the last two also cc.
 # The flags -Dbench.rows=N and -Dbench.interval=N set the size of the state and the writes between two snapshots of loop.
 # The systems whose names begin with baseline run another build of Muster: set BENCH_BASELINE to its class path.
 # The nodes log to target/bench.log. To profile every process, set JDK_JAVA_OPTIONS=-XX:StartFlightRecording:filename=DIRECTORY.
@@ -33,11 +34,12 @@ JAVA_HOME=$(find_jdk)
 [ -n "$JAVA_HOME" ] || { echo "Muster needs a JDK 25 or newer and found none: install one, or set JAVA_HOME to it." >&2; exit 1; }
 export JAVA_HOME
 cd "$root"
+[ "${1:-}" != http ] || set -- alternatives tables=http rounds=5 seconds=6 warm-up=150 "${@:2}"
 # Redisson and SOFAJRaft need different versions of Netty, so no class path has both.
 without=-DexcludeScope=provided
 [ "${1:-}" != alternatives ] || without=-DexcludeArtifactIds=netty-all
 mvn --batch-mode --quiet -Pbench,quick -pl muster-bench -am dependency:build-classpath -Dmdep.outputFile=target/bench.classpath "$without" compile >&2
-if [ "${1:-}" = overload ] && [[ ${2:-http} == *http* ]]; then
+if [[ ${1:-} == overload && ${2:-http} == *http* || ${1:-} == alternatives && ($* != *tables=* || $* == *http*) ]]; then
     mvn --batch-mode --quiet -Pquick -pl muster-helidon-example -am package >&2
 fi
 classpath=$here/target/classes:$root/muster-services/target/classes:$root/muster-testing/target/classes:$root/muster-node/target/classes:$root/muster-core/target/classes:$(cat "$here/target/bench.classpath")

@@ -64,6 +64,10 @@ public final class AlternativesBenchmark {
         String heading = Options.name(table) + ": " + options.rounds() + (options.rounds() == 1 ? " round" : " rounds");
         if (table == Table.START) {
             starts(processes);
+        } else if (table == Table.HTTP) {
+            HttpService service = new HttpService(processes, emptyDirectory(Product.MUSTER), products);
+            new HttpComparison(service, options, results).run();
+            heading += " of " + options.sample().toSeconds() + " s, or a third of that with one connection";
         } else {
             rates(processes);
             heading += " of " + options.sample().toSeconds() + " s with " + Deployment.CALLERS + " callers";

@@ -35,8 +35,7 @@ final class Deployment {
                     case ZOOKEEPER -> Servers.zooKeeper(processes, directory);
                     case DB_SCHEDULER, DBOS -> Postgres.start(processes, directory, 0);
                     case DB_SCHEDULER_STANDBYS, DBOS_STANDBYS -> Postgres.start(processes, directory, 2);
-                    case HAZELCAST, PLAIN ->
-                        throw new IllegalArgumentException("only the start is measured: " + product);
+                    case HAZELCAST, PLAIN, POSTGRESQL -> throw new IllegalArgumentException(product + " has no worker");
                 };
         Class<?> program =
                 switch (product) {

@@ -9,6 +9,9 @@ enum Load {
     HIT("cache hit"),
     MISS("cache miss"),
     COUNT("count with an expiry"),
+    WRITE("write"),
+    KEYED_WRITE("write with a key"),
+    READ("read"),
     JOB("trivial job"),
     WORKFLOW("workflow of ten steps");
 

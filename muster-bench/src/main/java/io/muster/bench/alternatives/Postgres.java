@@ -68,9 +68,13 @@ final class Postgres {
         return port;
     }
 
+    static String url(int port) {
+        return "jdbc:postgresql://" + Processes.HOST + ":" + port + "/postgres?user=postgres";
+    }
+
     static DataSource pool(int port) {
         HikariDataSource pool = new HikariDataSource();
-        pool.setJdbcUrl("jdbc:postgresql://" + Processes.HOST + ":" + port + "/postgres?user=postgres");
+        pool.setJdbcUrl(url(port));
         pool.setMaximumPoolSize(20);
         return pool;
     }

@@ -60,11 +60,16 @@ final class Processes implements AutoCloseable {
                 .filter(entry ->
                         !entry.endsWith(".jar") || new File(entry).getName().matches(names))
                 .collect(Collectors.joining(File.pathSeparator));
+        return java(options, classPath, program.getName(), arguments);
+    }
+
+    /** Returns the command for a JVM with a class path of its own. */
+    List<String> java(List<String> options, String classPath, String program, Object... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
         command.addAll(flags);
-        command.addAll(List.of("-cp", classPath, program.getName()));
+        command.addAll(List.of("-cp", classPath, program));
         Stream.of(arguments).map(String::valueOf).forEach(command::add);
         return command;
     }

@@ -8,12 +8,14 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
@@ -35,6 +37,7 @@ final class HttpCaller implements Supplier<Verdict>, AutoCloseable {
     private record Node(int port, Deque<Connection> idle) {}
 
     private final List<Node> nodes;
+    private final LongAdder timeouts = new LongAdder();
 
     HttpCaller(List<Integer> ports) {
         this.nodes = ports.stream()
@@ -57,9 +60,15 @@ final class HttpCaller implements Supplier<Verdict>, AutoCloseable {
             node.idle.addFirst(connection);
             return status == 200 ? Verdict.OK : status == 503 ? Verdict.DEFINITE : Verdict.UNKNOWN;
         } catch (IOException lost) {
+            timeouts.add(lost instanceof SocketTimeoutException ? 1 : 0);
             close(connection.socket);
             return Verdict.UNKNOWN;
         }
+    }
+
+    /** Returns how many of the unknown outcomes arose because this caller had stopped waiting. */
+    long timeouts() {
+        return timeouts.sum();
     }
 
     private static Connection connect(int port) throws IOException {

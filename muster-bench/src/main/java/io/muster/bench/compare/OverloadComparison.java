@@ -1,5 +1,6 @@
 package io.muster.bench.compare;
 
+import io.muster.bench.Compilers;
 import io.muster.testing.files.Directories;
 import io.muster.testing.process.NodeProcess;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -20,13 +22,23 @@ public final class OverloadComparison {
 
     private static final Path EXAMPLE = Path.of("muster-helidon-example/target/muster-helidon-example.jar");
     private static final Duration CAPACITY = Duration.ofSeconds(5);
-    private static final Duration HTTP_WARM_UP = Duration.ofSeconds(Long.getLong("bench.warm-up", 60));
+    private static final Duration HTTP_WARM_UP = Duration.ofSeconds(Long.getLong("bench.warm-up", 240));
 
     /** Muster's default timeout of a write. */
     private static final String TIMEOUT = "-Dbench.timeout=9";
 
-    /** The results of one system, one for each of the {@link #FACTORS}. */
-    record Series(String scenario, String system, boolean isPeer, double capacity, List<PeakResult> peaks) {}
+    /**
+     * The results of one system, one for each of the {@link #FACTORS}.
+     *
+     * @param timeouts the unknown outcomes of each peak that an HTTP client has caused by its own timeout
+     */
+    record Series(
+            String scenario,
+            String system,
+            boolean isPeer,
+            double capacity,
+            List<PeakResult> peaks,
+            List<Long> timeouts) {}
 
     private final Path directory;
     private final Duration length;
@@ -52,8 +64,8 @@ public final class OverloadComparison {
                 Files.createDirectories(directory),
                 Duration.ofSeconds(args.length > 2 ? Integer.parseInt(args[2]) : 20));
         System.out.println(
-                "| Scenario | System | Capacity | Load | Answered | Refused | Unknown | Unsent | Recovery, s |");
-        System.out.println("|---|---|---:|---:|---:|---:|---:|---:|---:|");
+                "| Scenario | System | Capacity | Load | Answered | Refused | Unknown | Timeouts | Unsent | Recovery, s |");
+        System.out.println("|---|---|---:|---:|---:|---:|---:|---:|---:|---:|");
         List<Series> all = new ArrayList<>();
         for (String scenario : scenarios) {
             List<Series> measured = scenario.equals("http") ? comparison.overHttp() : comparison.inProcess(scenario);
@@ -107,7 +119,13 @@ public final class OverloadComparison {
             if (!entrant.isPeer()) {
                 cluster.checkWrites();
             }
-            return new Series(slowDisk ? "slow disk" : "slow write", system, entrant.isPeer(), capacity, peaks);
+            return new Series(
+                    slowDisk ? "slow disk" : "slow write",
+                    system,
+                    entrant.isPeer(),
+                    capacity,
+                    peaks,
+                    Collections.nCopies(peaks.size(), 0L));
         }
     }
 
@@ -128,14 +146,17 @@ public final class OverloadComparison {
                     cluster.nodes().stream().map(NodeProcess::httpPort).toList();
             double capacity;
             try (HttpCaller caller = new HttpCaller(ports)) {
-                PeakLoad.capacity(caller, HTTP_WARM_UP);
+                new Compilers(ProcessHandle.current().descendants().map(ProcessHandle::pid).toList())
+                        .warmUp(HTTP_WARM_UP, () -> PeakLoad.capacity(caller, CAPACITY));
                 capacity = PeakLoad.capacity(caller, CAPACITY).answered();
             }
             List<PeakResult> peaks = new ArrayList<>();
+            List<Long> timeouts = new ArrayList<>();
             for (int factor : FACTORS) {
                 long before = counter(cluster.leader());
                 try (HttpCaller caller = new HttpCaller(ports)) {
                     peaks.add(new PeakLoad(caller, length).offer(capacity, factor));
+                    timeouts.add(caller.timeouts());
                 }
                 cluster.awaitReady();
                 long unanswered =
@@ -146,7 +167,7 @@ public final class OverloadComparison {
                     throw new IllegalStateException("the counter is off by " + unanswered + "; see " + own);
                 }
             }
-            return new Series("HTTP", system, false, capacity, peaks);
+            return new Series("HTTP", system, false, capacity, peaks, timeouts);
         }
     }
 
@@ -159,14 +180,15 @@ public final class OverloadComparison {
             PeakResult peak = series.peaks.get(i);
             System.out.printf(
                     Locale.ROOT,
-                    "| %s | %s | %,.0f | %d | %.2f | %,d | %,d | %,d | %s |%n",
+                    "| %s | %s | %,.0f | %d | %.2f | %,d | %,d | %,d | %,d | %s |%n",
                     series.scenario,
                     series.system,
                     series.capacity,
                     FACTORS.get(i),
                     peak.answered() / series.capacity,
                     peak.refused(),
-                    peak.unknown(),
+                    peak.unknown() - series.timeouts.get(i),
+                    series.timeouts.get(i),
                     peak.unsent(),
                     peak.recovery() > length.toSeconds() - 1
                             ? "over " + length.toSeconds()
