@@ -1,5 +1,6 @@
 package io.muster.cli;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.service.internal.operations.Operation;
@@ -21,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures {@code muster export} from a node whose heap has no room for a second copy. It runs only by name. */
+/** Measures {@code muster export} and {@code import} in a heap without room for a second copy. It runs only by name. */
 final class ExportBenchmark {
     private static final int ROUNDS = 5;
 
@@ -69,6 +70,8 @@ final class ExportBenchmark {
                     "development",
                     TestNode.COLLECTIONS,
                     "",
+                    "muster.management.allow-writes",
+                    "true",
                     "muster.collections.max-bytes",
                     "1GiB");
             cluster.awaitReady();
@@ -89,8 +92,21 @@ final class ExportBenchmark {
                     }
                 }
                 measure(cluster, args[0], size, Path.of(args[1], "export.jsonl"));
+                if (!bean) {
+                    measureImport(cluster, map, Path.of(args[1], "export.jsonl"));
+                }
             }
         }
+    }
+
+    private static void measureImport(TestCluster cluster, Map<?, ?> map, Path file) {
+        int size = map.size();
+        map.clear();
+        long began = System.nanoTime();
+        cluster.muster("import", file.toString());
+        long millis = (System.nanoTime() - began) / 1_000_000;
+        assertEquals(size, map.size());
+        System.out.printf(Locale.ROOT, "| import into a map | %,d | %,d ms |%n", size, millis);
     }
 
     private static void measure(TestCluster cluster, String kind, int size, Path file) throws IOException {

@@ -55,6 +55,9 @@ public final class ManagementServer implements AutoCloseable {
         api = new ManagementApi(services);
         probes = new Probes(services);
         deadlines = new ClientDeadlines(clientTimeout);
+        // Otherwise each answer of more than a few kB waits 40 ms for an acknowledgement. The JDK has no option for a
+        // single server, and reads this one when it creates its first.
+        System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
         try {
             server = HttpServer.create(wanted, 0);
         } catch (IOException e) {

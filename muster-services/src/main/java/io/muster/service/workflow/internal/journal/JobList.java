@@ -12,10 +12,14 @@ import io.muster.service.workflow.internal.journal.state.JournalCommand;
 import io.muster.service.workflow.internal.journal.state.JournalQueries;
 import io.muster.service.workflow.internal.journal.state.JournalReply;
 import io.muster.service.workflow.internal.journal.state.JournalState;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -24,11 +28,11 @@ import java.util.stream.Stream;
  * a bounded number of jobs. This class is thread-safe.
  */
 public record JobList(JournalEngine engine, PartClient<JournalState, JournalCommand, JournalReply> client) {
-    /** How often one call reads each shard. */
+    /** How often one call reads a shard again, on average. */
     private static final int READS_MAX = 5;
 
-    /** The jobs that a read asks for, if the first has not filled the page. */
-    private static final int LATER_READ = 500;
+    /** The jobs that one read asks for at most. */
+    private static final int READ_MAX = 500;
 
     /** A job, and the formatter that knows the sensitive fields of its shard. */
     public record Entry(JournalQueries.JobRow row, ValueText text) {
@@ -50,44 +54,51 @@ public record JobList(JournalEngine engine, PartClient<JournalState, JournalComm
     public Page search(WorkflowSearch search, Predicate<Entry> wanted) {
         // Validates the cursor, so that a wrong one fails on this node and not on another.
         SearchPages.after(search);
+        List<ShardId> shards = engine.shards();
+        // Most shards have less than twice their share of a page. The others are read again.
+        WorkflowSearch first = search.withLimit(Math.min(search.limit(), 2 * search.limit() / shards.size() + 1));
+        Queue<Reader> readers = new PriorityQueue<>(Comparator.comparing(Reader::position));
+        shards.forEach(shard -> read(shard, first).ifPresent(readers::add));
         List<Entry> found = new ArrayList<>();
-        Page read = read(search);
-        for (int reads = 1; ; reads++) {
-            for (Entry entry : read.entries()) {
-                if (found.size() == search.limit()) {
-                    return new Page(found, cursorAfter(found.getLast()));
-                } else if (wanted.test(entry)) {
-                    found.add(entry);
-                }
+        for (int readsLeft = READS_MAX * shards.size(); !readers.isEmpty(); ) {
+            Reader latest = readers.remove();
+            Entry entry = latest.unread().remove();
+            if (wanted.test(entry)) {
+                found.add(entry);
             }
-            if (read.cursor().isEmpty() || found.size() == search.limit() || reads == READS_MAX) {
-                return new Page(found, read.cursor());
+            boolean needsRead = latest.unread().isEmpty() && latest.more();
+            if (!latest.unread().isEmpty()) {
+                readers.add(latest);
             }
-            read = read(search.withCursor(read.cursor()).withLimit(LATER_READ));
+            if (found.size() == search.limit() || (needsRead && readsLeft == 0)) {
+                return new Page(found, needsRead || !readers.isEmpty() ? cursorAfter(entry) : "");
+            } else if (needsRead) {
+                readsLeft--;
+                int limit = Math.min(READ_MAX, 4 * latest.asked());
+                read(latest.shard(), search.withCursor(cursorAfter(entry)).withLimit(limit))
+                        .ifPresent(readers::add);
+            }
+        }
+        return new Page(found, "");
+    }
+
+    /** The jobs of one answer of a shard that have not been examined yet. */
+    private record Reader(ShardId shard, Queue<Entry> unread, int asked, boolean more) {
+        Position position() {
+            return Position.of(unread.element().info());
         }
     }
 
-    /** Merges one answer of each shard, up to the first place at which a shard has left jobs out. */
-    private Page read(WorkflowSearch search) {
-        List<Entry> all = new ArrayList<>();
-        List<Entry> ends = new ArrayList<>();
-        for (ShardId shard : engine.shards()) {
-            JournalQueries.JobRows answer =
-                    Objects.requireNonNull(client.read(shard, Consistency.LINEARIZABLE, JournalQueries.JOBS, search));
-            ValueText text = new ValueText(engine.catalog(), answer.sensitive());
-            answer.rows().forEach(row -> all.add(new Entry(row, text)));
-            if (answer.more()) {
-                ends.add(all.getLast());
-            }
-        }
-        Comparator<Entry> order = Comparator.comparing(entry -> Position.of(entry.info()));
-        Entry end = ends.stream().min(order).orElse(null);
-        return new Page(
-                all.stream()
-                        .filter(entry -> end == null || order.compare(entry, end) <= 0)
-                        .sorted(order)
-                        .toList(),
-                end == null ? "" : cursorAfter(end));
+    /** Returns a shard's answer, unless it has no job. */
+    private Optional<Reader> read(ShardId shard, WorkflowSearch search) {
+        JournalQueries.JobRows answer =
+                Objects.requireNonNull(client.read(shard, Consistency.LINEARIZABLE, JournalQueries.JOBS, search));
+        ValueText text = new ValueText(engine.catalog(), answer.sensitive());
+        Queue<Entry> entries = new ArrayDeque<>();
+        answer.rows().forEach(row -> entries.add(new Entry(row, text)));
+        return entries.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Reader(shard, entries, search.limit(), answer.more()));
     }
 
     private static String cursorAfter(Entry last) {
