@@ -4,6 +4,7 @@
 #       tables=http,collections,cache,jobs,workflows,start
 #       systems=muster,redis,postgresql,zookeeper,db_scheduler,db_scheduler_standbys,dbos,dbos_standbys,hazelcast,plain
 #       rounds=3 seconds=30 warm-up=100          the seconds of a sample, and of each system's warm-up
+#       flag=-Dbench.keys=1000                   the number of keys in the tables collections and cache
 #       port=24000 flag=FLAG                     the first of 13 ports, and a flag for each JVM; flag may be repeated
 #   bench.sh http [NAME=VALUE ...] the table http: one Helidon resource on each store, and the rate of a cold cluster
 #   bench.sh loop [NAME=VALUE ...] saturated rates of a bean beside SOFAJRaft, with callers in a loop on the leader
@@ -34,7 +35,7 @@ JAVA_HOME=$(find_jdk)
 [ -n "$JAVA_HOME" ] || { echo "Muster needs a JDK 25 or newer and found none: install one, or set JAVA_HOME to it." >&2; exit 1; }
 export JAVA_HOME
 cd "$root"
-[ "${1:-}" != http ] || set -- alternatives tables=http rounds=5 seconds=6 warm-up=150 "${@:2}"
+[ "${1:-}" != http ] || set -- alternatives tables=http rounds=5 seconds=3 warm-up=150 "${@:2}"
 # Redisson and SOFAJRaft need different versions of Netty, so no class path has both.
 without=-DexcludeScope=provided
 [ "${1:-}" != alternatives ] || without=-DexcludeArtifactIds=netty-all

@@ -78,6 +78,10 @@ final class KeyPages {
     private @Nullable Row first;
     private int firstLength;
 
+    // A write looks its key up, removes an expired row and adds a new one.
+    private @Nullable String taggedKey;
+    private long lastTag;
+
     /** Returns whether a key is one of Muster's own by its text. This rule is part of the data format. */
     static boolean isOwn(String key) {
         for (String prefix : OWN_PREFIXES) {
@@ -258,7 +262,16 @@ final class KeyPages {
     }
 
     /** Returns a key's tag: 31 bits of its hash in the upper half, plus the sign bit so that a slot is never 0. */
+    @SuppressWarnings("ReferenceEquality") // a miss only costs the hash
     private long tag(String key) {
+        if (key != taggedKey) {
+            taggedKey = key;
+            lastTag = computeTag(key);
+        }
+        return lastTag;
+    }
+
+    private long computeTag(String key) {
         long hash = Fingerprint.mix(seed);
         long word = 0;
         for (int i = 0; i < key.length(); i++) {

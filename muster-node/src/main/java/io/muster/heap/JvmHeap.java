@@ -6,11 +6,15 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.util.List;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
 /** The heap of this JVM. */
 public final class JvmHeap implements HeapMeter {
+    /** Kept because each look-up builds the list anew, and the event loop asks at every tick. */
+    private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+
     @Override
     public long max() {
         return Runtime.getRuntime().maxMemory();
@@ -23,7 +27,7 @@ public final class JvmHeap implements HeapMeter {
 
     @Override
     public long collections() {
-        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+        return collectors.stream()
                 .mapToLong(GarbageCollectorMXBean::getCollectionCount)
                 .sum();
     }

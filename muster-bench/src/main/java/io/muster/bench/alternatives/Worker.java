@@ -20,8 +20,9 @@ import java.util.stream.IntStream;
 
 /** The part of a calling process that all systems share. It answers a {@link Deployment}, line by line. */
 final class Worker {
-    static final List<String> KEYS =
-            IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toList();
+    static final List<String> KEYS = IntStream.range(0, Integer.getInteger("bench.keys", 1_000))
+            .mapToObj(i -> "k" + i)
+            .toList();
     static final String VALUE = "v".repeat(100);
     static final int STEPS = 10;
     static final Duration TIMEOUT = Duration.ofSeconds(60);

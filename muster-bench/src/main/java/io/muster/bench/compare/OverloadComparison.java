@@ -146,7 +146,10 @@ public final class OverloadComparison {
                     cluster.nodes().stream().map(NodeProcess::httpPort).toList();
             double capacity;
             try (HttpCaller caller = new HttpCaller(ports)) {
-                new Compilers(ProcessHandle.current().descendants().map(ProcessHandle::pid).toList())
+                new Compilers(ProcessHandle.current()
+                                .descendants()
+                                .map(ProcessHandle::pid)
+                                .toList())
                         .warmUp(HTTP_WARM_UP, () -> PeakLoad.capacity(caller, CAPACITY));
                 capacity = PeakLoad.capacity(caller, CAPACITY).answered();
             }

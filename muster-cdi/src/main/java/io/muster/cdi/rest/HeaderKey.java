@@ -60,14 +60,14 @@ final class HeaderKey {
         if (text.length() > 1 && text.startsWith("\"") && text.endsWith("\"")) {
             text = text.substring(1, text.length() - 1);
         }
+        if (values.size() == 1 && user == null && UUID.matcher(text).matches()) {
+            return text;
+        }
         if (values.size() > 1 || text.isBlank() || !VISIBLE.matcher(text).matches()) {
             throw new IllegalArgumentException(" is empty, repeated or not printable ASCII. Send one random UUID");
         }
         if (user == null) {
-            if (!UUID.matcher(text).matches()) {
-                throw new IllegalArgumentException(" of an unauthenticated caller must be a UUID. Send a random one");
-            }
-            return text;
+            throw new IllegalArgumentException(" of an unauthenticated caller must be a UUID. Send a random one");
         }
         String key = user.replace("%", "%25").replace(":", "%3A") + ":" + text;
         return StandardCharsets.UTF_8.newEncoder().canEncode(key)

@@ -94,6 +94,10 @@ public final class ClassMembers {
 
     /** Returns whether a container has generated a class, as a proxy or to intercept calls. */
     public static boolean isOfContainer(Class<?> type) {
-        return type.getName().matches(".*(\\$\\$|_ClientProxy|_Subclass|\\$quarkus).*");
+        String name = type.getName();
+        return name.contains("$$")
+                || name.contains("_ClientProxy")
+                || name.contains("_Subclass")
+                || name.contains("$quarkus");
     }
 }

@@ -45,14 +45,17 @@ record ClosedEntry(
      * @param terms null for executions that have closed below command level 4
      */
     record Lane(boolean journal, Terms.Rank rank, @Nullable Terms terms) {
-        static final Comparator<Lane> ORDER = Comparator.comparing(Lane::journal)
-                .thenComparing(Lane::rank)
-                .thenComparing(
-                        Lane::terms,
-                        Comparator.nullsFirst(Comparator.comparingLong(Terms::retention)
-                                .thenComparingLong(Terms::keyWindow)
-                                .thenComparing(Terms::rejected)
-                                .thenComparing(Terms::child)));
+        private static final Comparator<@Nullable Terms> BY_TERMS =
+                Comparator.nullsFirst(Comparator.comparingLong(Terms::retention)
+                        .thenComparingLong(Terms::keyWindow)
+                        .thenComparing(Terms::rejected)
+                        .thenComparing(Terms::child));
+
+        // A shard has few lanes, so most comparisons end early or find equal terms.
+        static final Comparator<Lane> ORDER = (a, b) -> {
+            int order = a.journal != b.journal ? Boolean.compare(a.journal, b.journal) : a.rank.compareTo(b.rank);
+            return order != 0 || Objects.equals(a.terms, b.terms) ? order : BY_TERMS.compare(a.terms, b.terms);
+        };
 
         /** Returns whether the application has set the retention. */
         boolean isRetained() {
