@@ -484,6 +484,7 @@
     <allow pkg="com.alipay"/>
     <allow pkg="org.rocksdb"/>
     <allow pkg="org.redisson"/>
+    <allow pkg="redis.clients.jedis"/>
     <allow pkg="org.apache.curator"/>
     <allow pkg="org.apache.zookeeper"/>
     <allow pkg="com.github.kagkarlsson.scheduler"/>

@@ -70,6 +70,8 @@ final class ExportBenchmark {
                     "development",
                     TestNode.COLLECTIONS,
                     "",
+                    "muster.management.allow-unmasked",
+                    "true",
                     "muster.management.allow-writes",
                     "true",
                     "muster.collections.max-bytes",
@@ -101,6 +103,7 @@ final class ExportBenchmark {
 
     private static void measureImport(TestCluster cluster, Map<?, ?> map, Path file) {
         int size = map.size();
+        cluster.muster("export", file.toString(), "--force", "--unmasked");
         map.clear();
         long began = System.nanoTime();
         cluster.muster("import", file.toString());

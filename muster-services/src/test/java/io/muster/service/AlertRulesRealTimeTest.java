@@ -61,6 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("deep")
 @Tag("external")
+@SuppressWarnings("UnnecessaryLambda") // the constants name what a piece of work does
 class AlertRulesRealTimeTest {
     private static final Runnable NOTHING = () -> {};
     private static final Runnable SLOW =

@@ -2,6 +2,7 @@ package io.muster.bench.alternatives;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -36,8 +37,8 @@ final class HttpCallers implements AutoCloseable {
     HttpCallers(List<Integer> ports, int callers) throws IOException {
         this.callers = callers;
         for (int i = 0; i < Math.max(callers, ports.size()); i++) {
-            SocketChannel channel =
-                    SocketChannel.open(new InetSocketAddress(Processes.HOST, ports.get(i % ports.size())));
+            SocketChannel channel = SocketChannel.open(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(i % ports.size())));
             connections.add(new Connection(i, channel, ByteBuffer.allocate(ANSWER_MAX)));
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true)
                     .configureBlocking(false)
@@ -90,7 +91,8 @@ final class HttpCallers implements AutoCloseable {
         if (from.channel.read(from.answer) < 0) {
             throw new EOFException("a node has closed a connection");
         }
-        String text = new String(from.answer.array(), 0, from.answer.position(), StandardCharsets.ISO_8859_1);
+        String text = new String(
+                from.answer.array(), from.answer.arrayOffset(), from.answer.position(), StandardCharsets.ISO_8859_1);
         int body = text.indexOf(BLANK_LINE) + BLANK_LINE.length();
         int length = text.indexOf(LENGTH) + LENGTH.length();
         if (body < BLANK_LINE.length()) {

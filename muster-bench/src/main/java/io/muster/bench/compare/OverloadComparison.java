@@ -63,8 +63,8 @@ public final class OverloadComparison {
         OverloadComparison comparison = new OverloadComparison(
                 Files.createDirectories(directory),
                 Duration.ofSeconds(args.length > 2 ? Integer.parseInt(args[2]) : 20));
-        System.out.println(
-                "| Scenario | System | Capacity | Load | Answered | Refused | Unknown | Timeouts | Unsent | Recovery, s |");
+        System.out.println("| Scenario | System | Capacity | Load | Answered | Refused | Unknown | Timeouts | Unsent |"
+                + " Recovery, s |");
         System.out.println("|---|---|---:|---:|---:|---:|---:|---:|---:|---:|");
         List<Series> all = new ArrayList<>();
         for (String scenario : scenarios) {

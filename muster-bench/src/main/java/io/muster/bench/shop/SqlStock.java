@@ -15,7 +15,8 @@ public class SqlStock {
     private static final String ADD = "update stock set level = level + ? where sku = ? returning level";
     private static final String ADD_ONCE = """
             with old as (select result from requests where key = ?),
-            added as (update stock set level = level + ? where sku = ? and not exists (select from old) returning level),
+            added as (update stock set level = level + ? where sku = ? and not exists (select from old)
+                returning level),
             kept as (insert into requests select ?, level from added)
             select level from added union all select result from old""";
 
