@@ -103,7 +103,7 @@ final class ExportBenchmark {
 
     private static void measureImport(TestCluster cluster, Map<?, ?> map, Path file) {
         int size = map.size();
-        cluster.muster("export", file.toString(), "--force", "--unmasked");
+        cluster.muster("collections", "export", "m", file.toString(), "--force", "--unmasked");
         map.clear();
         long began = System.nanoTime();
         cluster.muster("import", file.toString());

@@ -23,7 +23,7 @@ public record Declaration(
 
     static final String START = OCCURRENCE + " startAt ifClosed";
     static final String FILTER = "type state attribute since before after limit";
-    static final String MESSAGE = "type! key! name! value! valueType idempotencyKey";
+    static final String MESSAGE = "type! key! name! value! valueType idempotencyKey runId";
 
     /** The parameters that set the limits of a queue. */
     public static final String LIMITS = "concurrency rate keyConcurrency keyRate capacity";

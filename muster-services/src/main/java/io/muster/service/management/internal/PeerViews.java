@@ -73,7 +73,7 @@ final class PeerViews {
         String leader = local.leaderId();
         return leader == null || leader.equals(node.id())
                 ? local.members()
-                : await(node, ask(node, leader, STATUS, group), ClusterStatus.class)
+                : await(ask(leader, STATUS, group), ClusterStatus.class)
                         .orElse(local)
                         .members();
     }
@@ -81,36 +81,30 @@ final class PeerViews {
     /** Returns the load of the members of a group that answer in time. */
     List<NodeLoad> loads(String group) {
         List<CompletableFuture<byte[]>> replies = node.glance(group).members().stream()
-                .map(member -> ask(node, member.id(), LOAD, ""))
+                .map(member -> ask(member.id(), LOAD, ""))
                 .toList();
         return replies.stream()
-                .flatMap(reply -> await(node, reply, NodeLoad.class).stream())
+                .flatMap(reply -> await(reply, NodeLoad.class).stream())
                 .toList();
     }
 
     /** Returns the releases of all groups, as each other member that answers in time sees them. */
     List<Administration.ReleaseStatus> releases() {
-        return askOthers(node, RELEASES, "", Releases.class).stream()
+        List<CompletableFuture<byte[]>> replies = node.glance(node.groups().getFirst()).members().stream()
+                .filter(member -> !member.id().equals(node.id()))
+                .map(member -> ask(member.id(), RELEASES, ""))
+                .toList();
+        return replies.stream()
+                .flatMap(reply -> await(reply, Releases.class).stream())
                 .flatMap(answer -> answer.groups().stream())
                 .toList();
     }
 
-    /** Returns the answers of the other members that answer in time. */
-    static <T> List<T> askOthers(MusterNode node, String topic, String text, Class<T> type) {
-        List<CompletableFuture<byte[]>> replies = node.glance(node.groups().getFirst()).members().stream()
-                .filter(member -> !member.id().equals(node.id()))
-                .map(member -> ask(node, member.id(), topic, text))
-                .toList();
-        return replies.stream()
-                .flatMap(reply -> await(node, reply, type).stream())
-                .toList();
-    }
-
-    private static CompletableFuture<byte[]> ask(MusterNode node, String member, String topic, String text) {
+    private CompletableFuture<byte[]> ask(String member, String topic, String text) {
         return node.requests().send(member, topic, text.getBytes(StandardCharsets.UTF_8), TIMEOUT);
     }
 
-    private static <T> Optional<T> await(MusterNode node, CompletableFuture<byte[]> reply, Class<T> type) {
+    private <T> Optional<T> await(CompletableFuture<byte[]> reply, Class<T> type) {
         try {
             return Optional.of(
                     Json.as(Json.parse(new String(node.host().await(reply, TIMEOUT), StandardCharsets.UTF_8)), type));

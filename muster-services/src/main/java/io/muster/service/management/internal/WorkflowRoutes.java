@@ -86,8 +86,7 @@ record WorkflowRoutes(Supplier<Services> services) {
     private List<Route> messages() {
         return List.of(
                 Route.of(Operation.WORKFLOWS_START, WorkflowViews.Started.class, this::start),
-                Route.change(Operation.WORKFLOWS_SIGNAL, in -> json().signal(
-                                in.text("type"), in.text("key"), message(in, "name"))),
+                Route.change(Operation.WORKFLOWS_SIGNAL, in -> json().signal(execution(in), message(in, "name"))),
                 Route.of(Operation.WORKFLOWS_REQUEST, WorkflowViews.Answer.class, this::request));
     }
 
@@ -260,7 +259,7 @@ record WorkflowRoutes(Supplier<Services> services) {
                 in.optional("idempotencyKey").orElseGet(() -> UUID.randomUUID().toString());
         var request = new JsonCalls.Message(in.text("name"), in.json("value"), in.text("valueType"), id);
         try {
-            String answer = json().request(in.text("type"), in.text("key"), request, in.timeout());
+            String answer = json().request(execution(in), request, in.timeout());
             return new WorkflowViews.Answer(in.disclosure.value(answer), id);
         } catch (RequestRefusedException e) {
             throw new ServiceException(
@@ -287,7 +286,7 @@ record WorkflowRoutes(Supplier<Services> services) {
     }
 
     private WorkflowExecution execution(Arguments in) {
-        return in.text("runId").isEmpty()
+        return !in.values.containsKey("runId")
                 ? workflows().execution(in.text("type"), in.text("key"))
                 : ((WorkflowClient) workflows()).run(in.text("type"), in.text("key"), in.text("runId"));
     }

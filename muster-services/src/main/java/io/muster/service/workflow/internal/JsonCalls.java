@@ -7,6 +7,7 @@ import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Names;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowExecution;
 import io.muster.service.workflow.WorkflowHandle;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,15 +107,15 @@ public final class JsonCalls {
     }
 
     /** Sends a signal. */
-    public void signal(String type, String key, Message message) {
-        client.execution(type, key).signal(message.name(), value(require(type), message), message.idempotencyKey());
+    public void signal(WorkflowExecution target, Message message) {
+        target.signal(message.name(), value(require(target.type()), message), message.idempotencyKey());
     }
 
     /** Sends a request, and returns its answer as JSON in which sensitive fields are masked. */
-    public String request(String type, String key, Message message, Duration limit)
+    public String request(WorkflowExecution target, Message message, Duration limit)
             throws InterruptedException, TimeoutException {
         return client.requestAsJson(
-                type, key, message.name(), value(require(type), message), message.idempotencyKey(), limit);
+                target, message.name(), value(require(target.type()), message), message.idempotencyKey(), limit);
     }
 
     private Object value(WorkflowType workflow, Message message) {

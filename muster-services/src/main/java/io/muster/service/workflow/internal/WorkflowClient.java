@@ -315,9 +315,10 @@ public final class WorkflowClient implements Workflows {
     }
 
     String requestAsJson(
-            String type, String key, String name, Object value, @Nullable String idempotencyKey, Duration limit)
+            WorkflowExecution target, String name, Object value, @Nullable String idempotencyKey, Duration limit)
             throws InterruptedException, TimeoutException {
-        Bytes answer = new ExecutionClient(this, type, key).ask(name, value, idempotencyKey, limit);
-        return new ValueText(catalog, engine().execution(type, key).sensitiveFields()).typed(answer);
+        Bytes answer = ((ExecutionClient) target).ask(name, value, idempotencyKey, limit);
+        StoredExecution stored = engine().execution(target.type(), target.key());
+        return new ValueText(catalog, stored.sensitiveFields()).typed(answer);
     }
 }

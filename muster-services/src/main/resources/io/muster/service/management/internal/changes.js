@@ -1,6 +1,6 @@
 // Sends all changes. Each ends as done, as nothing to do, as refused, or as unknown. A change is stored in the tab from
 // before it is sent until its outcome is known, so that neither a closed dialog nor a reload loses its key.
-import { banner, button, byId, call, element, may, randomId, refresh, show, state, time } from './common.js';
+import { banner, button, byId, call, element, may, refresh, show, state, time } from './common.js';
 
 const STORE = 'muster-changes';
 const KEPT_MAX = 20;
@@ -27,6 +27,8 @@ const WORDS = { done: 'done', nothing: 'nothing to do', refused: 'refused', unkn
 /** The promised outcomes of the requests that this page is waiting for, by id. */
 const running = new Map();
 
+// randomUUID needs HTTPS.
+const randomId = () => 'dashboard-' + crypto.getRandomValues(new Uint32Array(4)).join('-');
 const kept = () => JSON.parse(sessionStorage.getItem(STORE) ?? '[]');
 const idOf = ({ path, parameters, body }) => JSON.stringify([path, parameters, body]);
 const isRepeatable = ({ keyName, at }) => !!keyName && Date.now() - at < state.node.keyWindowMillis;
@@ -42,7 +44,9 @@ export const describe = (label, { kind, reason }) => `${label}: ${WORDS[kind]}${
 async function transmit(sent, repeated) {
   const { path, parameters, body, keyName, key } = sent;
   try {
-    const answer = await call(path, { ...parameters, ...(keyName && { [keyName]: key }) }, 'POST', body);
+    // The browser sends a request again by itself if its connection ends before the answer.
+    const once = { 'Muster-Change-Id': randomId() };
+    const answer = await call(path, { ...parameters, ...(keyName && { [keyName]: key }) }, 'POST', body, undefined, once);
     const verdict = VERDICTS[path]?.(answer, parameters, repeated) ?? (answer.changed === false ? nothing() : done());
     return { ...verdict, answer, reason: (repeated ? 'It was sent again with its first key, and counts once. ' : '') + verdict.reason };
   } catch (error) {

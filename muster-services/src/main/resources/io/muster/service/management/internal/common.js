@@ -104,9 +104,6 @@ export function loader(id, advice = () => '') {
 /** Returns the advice of a loader for a view whose check box selects the local replica. */
 export const offerLocal = id => () => byId(id).checked ? '' : ' Without a quorum, select "This node\'s copy".';
 
-// randomUUID needs HTTPS.
-export const randomId = () => 'dashboard-' + crypto.getRandomValues(new Uint32Array(4)).join('-');
-
 export const isJob = type => type.startsWith('job:');
 
 export const fact = (name, value) => element('div', '', element('small', '', name), value);
@@ -121,7 +118,7 @@ function exact(key, value, context) {
  * Sends a request. A parameter whose value is an array is repeated; the body is JSON text. A signal replaces the timeout.
  * An error has the members of the node's answer. Its outcome is DEFINITE only if the request has had no effect.
  */
-export async function send(path, parameters = {}, method = 'GET', body = undefined, signal = undefined) {
+export async function send(path, parameters = {}, method = 'GET', body = undefined, signal = undefined, headers = {}) {
   const token = sessionStorage.getItem('muster-token');
   // A read ends on the node before it does here, so that the node can give its reason.
   const query = Object.entries({ ...(method === 'GET' && { timeout: '8s' }), ...parameters })
@@ -131,8 +128,7 @@ export async function send(path, parameters = {}, method = 'GET', body = undefin
     body,
     headers: {
       'Muster-Request': 'dashboard',
-      // The browser sends a request again by itself if its connection ends before the answer.
-      ...(method !== 'GET' && { 'Muster-Change-Id': randomId() }),
+      ...headers,
       ...(token && { Authorization: 'Bearer ' + token }),
       ...(body && { 'Content-Type': 'application/json' }),
     },

@@ -58,7 +58,7 @@ async function submit() {
   if (kind !== 'start') {
     const outcome = await change({
       label: TITLES[kind], path: 'workflows/' + kind, keyName: 'idempotencyKey',
-      parameters: { type: run.type, key: run.key, name, valueType }, body: body(['value']),
+      parameters: { type: run.type, key: run.key, runId: run.runId, name, valueType }, body: body(['value']),
     });
     return { ...outcome, stays: kind === 'request' };
   }

@@ -60,8 +60,19 @@ class ChangeIdsTest {
 
     @Test
     void otherChangesRun() {
-        Stream.of("a", "b", "", "").forEach(id -> trigger(0, id).is(200, "done"));
+        Stream.of("a", "b", "c", "d").forEach(id -> trigger(0, id).is(200, "done"));
         trigger(0, "x".repeat(65)).is(400, "send a UUID");
+        trigger(0, "").is(400, "send a UUID");
         assertEquals(4, runs.get());
+    }
+
+    @Test
+    void aNodeThatHearsNoMajorityDoesNotAct() {
+        trigger(0, "a").is(200, "done");
+        cluster.sim().partition("n3");
+        trigger(2, "b").is(504, "no majority of the voters has answered");
+        cluster.sim().heal();
+        cluster.sim().runFor(Duration.ofSeconds(30));
+        assertEquals(1, runs.get());
     }
 }

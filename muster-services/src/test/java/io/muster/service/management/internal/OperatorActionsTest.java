@@ -198,6 +198,20 @@ class OperatorActionsTest {
         admin.post("workflows/terminate?type=order&key=a&runId=" + later, "").is(200, "done");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"signal", "request"})
+    void aMessageToOneRunSparesALaterOne(String kind) {
+        start("wait", "a");
+        String route = "workflows/" + kind + "?type=order&key=a&name=go&runId=";
+        String first = workflows.execution("order", "a").describe().runId();
+        replace("a");
+        for (String runId : List.of(first, "")) {
+            admin.post(route + runId, "{\"value\":\"ann\"}").is(404, "has been restarted or replaced");
+        }
+        pass(2);
+        assertEquals(WorkflowState.WAITING, state("a"));
+    }
+
     @Test
     void aConfirmationSkipsATargetThatNoLongerMatches() {
         start("wait", "a");
