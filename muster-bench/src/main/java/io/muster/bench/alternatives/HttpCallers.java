@@ -87,12 +87,12 @@ final class HttpCallers implements AutoCloseable {
     }
 
     /** Reads from a connection, and returns the status of its answer, or 0 while that is incomplete. */
+    @SuppressWarnings("ByteBufferBackingArray") // the buffer is allocated on the heap
     private static int receive(Connection from) throws IOException {
         if (from.channel.read(from.answer) < 0) {
             throw new EOFException("a node has closed a connection");
         }
-        String text = new String(
-                from.answer.array(), from.answer.arrayOffset(), from.answer.position(), StandardCharsets.ISO_8859_1);
+        String text = new String(from.answer.array(), 0, from.answer.position(), StandardCharsets.ISO_8859_1);
         int body = text.indexOf(BLANK_LINE) + BLANK_LINE.length();
         int length = text.indexOf(LENGTH) + LENGTH.length();
         if (body < BLANK_LINE.length()) {
