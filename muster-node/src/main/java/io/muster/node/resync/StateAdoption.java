@@ -1,5 +1,6 @@
 package io.muster.node.resync;
 
+import io.muster.node.state.ApplyGate;
 import io.muster.ServiceException;
 import io.muster.ServiceException.Reason;
 import io.muster.codec.msgpack.Packer;
@@ -267,10 +268,7 @@ public final class StateAdoption {
         CompletableFuture<Long> answer = new CompletableFuture<>();
         if (detector == null) {
             answer.complete(0L);
-        } else if (step == Step.COMMIT) {
-            // Answers on this thread, because the applier may be busy for longer than the PROBE timeout.
-            answer.complete(run(group, detector, step, argument));
-        } else if (!group.onApplier(() -> answer.complete(run(group, detector, step, argument)))) {
+        } else if (!dispatch(group, step, () -> answer.complete(run(group, detector, step, argument)))) {
             throw node.health().refusal(null);
         }
         return answer.thenApply(number -> {
@@ -278,6 +276,27 @@ public final class StateAdoption {
             out.integer(number);
             return out.toByteArray();
         });
+    }
+
+    /**
+     * Runs a step on the applier, unless a write occupies it. That write may never return, and only the source must
+     * finish its writes. Returns false if the node is stopping.
+     */
+    private static boolean dispatch(GroupAccess group, Step step, Runnable task) {
+        ApplyGate gate = group.state().gate();
+        boolean done = switch (step) {
+            // The applier may be busy for longer than the PROBE timeout.
+            case COMMIT -> runNow(task);
+            case BUILD, STANDBY, WAITING -> gate != null && gate.running() != null && runNow(task);
+            case REPLACE -> gate != null && gate.preempt(task);
+            case SNAPSHOT, CHOOSE -> false;
+        };
+        return done || group.onApplier(task);
+    }
+
+    private static boolean runNow(Runnable task) {
+        task.run();
+        return true;
     }
 
     private static long run(GroupAccess group, DivergenceDetector detector, Step step, long argument) {

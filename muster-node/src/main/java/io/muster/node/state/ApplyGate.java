@@ -343,6 +343,20 @@ public final class ApplyGate extends ApplyGuard {
         }
     }
 
+    /**
+     * Abandons a write that blocks the applier, and runs a task in the applier's place. The applier cannot end its
+     * batch meanwhile. Returns false, and does neither, if no write blocks it.
+     */
+    public synchronized boolean preempt(Runnable task) {
+        Entry entry = running();
+        if (entry == null || !timer.isBlocking()) {
+            return false;
+        }
+        abandon(entry.id(), Cause.ABANDONED);
+        task.run();
+        return true;
+    }
+
     /** Returns whether the running batch will be discarded. */
     public boolean isAbandoned() {
         return discardedAt != 0;

@@ -109,6 +109,25 @@ class RecoveryScenarioTest {
     }
 
     @Test
+    void theOperatorChoosesAStateWhileOtherReplicasHangInAWrite() {
+        for (Effect effect : List.of(Effect.ENDLESS, Effect.ENDLESS_IGNORING_INTERRUPTS)) {
+            check(new Setup(), run -> {
+                run.round(() -> {
+                    run.plan.drift(List.of("n1", "n3"));
+                    run.plan.later(
+                            3_000,
+                            () -> submit(
+                                    run, "n2", effect, replica -> !replica.node().equals("n2")));
+                });
+
+                assertTrue(run.coverage.counted("operator: adopt") > 0);
+                assertEquals(0, run.cluster.ledger("n1").position().drift());
+                assertEquals(1, run.coverage.counted("risky writes that succeeded"));
+            });
+        }
+    }
+
+    @Test
     void aFixCanBeDeployedWhileTheGroupWaitsAtTheFailingWrite() {
         for (long seed = 1; seed <= 4; seed++) {
             check(seed, new Setup(), run -> {
