@@ -124,7 +124,8 @@ class MariaDbStepsTest extends JdbcStepsTest {
                     connection, "set wait_timeout = 900, innodb_lock_wait_timeout = 7, max_statement_time = 99");
         }
         steps.run(step(1, "a"), connection -> {
-            assertEquals(32_007_032, Statements.number(connection, limits));
+            long seconds = LONG.toSeconds() + 2;
+            assertEquals(seconds * 1_000_000 + 7_000 + seconds, Statements.number(connection, limits));
             return book(connection);
         });
         assertEquals(1, rows("ledger"));
