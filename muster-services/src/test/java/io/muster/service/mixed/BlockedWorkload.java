@@ -1,5 +1,6 @@
 package io.muster.service.mixed;
 
+import io.muster.service.sharding.internal.Suspects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  */
 final class BlockedWorkload implements Workload {
     private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final Set<Work> HANGING = Set.of(Work.HANGING_JOB, Work.HANGING_CALL);
     private static final ActivityOptions RETRIED =
             ActivityOptions.DEFAULT.withRetries(1000).withBackoff(Backoff.CONSTANT, Duration.ofSeconds(2));
 
@@ -200,9 +202,15 @@ final class BlockedWorkload implements Workload {
         awaitListed(services, Set.of());
         blocked.forEach(work -> tally.count("blocked: " + work));
         for (Work work : List.copyOf(blocked)) {
-            blocked.remove(work);
+            Set<Work> moving = Set.of(work);
+            if (HANGING.contains(work) && cluster.running().stream().map(cluster::on).anyMatch(Suspects::runOn)) {
+                // A node runs only one piece of work that has lived through three crashes, so all long work must end.
+                moving = HANGING;
+                holders.cancelExports(services);
+            }
+            blocked.removeAll(moving);
             holders.release(services);
-            awaitListed(services, Set.of(work.subject));
+            awaitListed(services, moving.stream().map(each -> each.subject).collect(Collectors.toSet()));
         }
     }
 

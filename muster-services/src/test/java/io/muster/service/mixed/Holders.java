@@ -143,6 +143,10 @@ final class Holders {
 
     void retire(Services services) {
         services.storedSchedules().delete("audit");
+        cancelExports(services);
+    }
+
+    void cancelExports(Services services) {
         List.of("b", "a").forEach(services.jobs().of(Work::export)::cancel);
     }
 }
