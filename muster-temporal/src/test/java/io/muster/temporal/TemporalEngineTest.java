@@ -203,6 +203,8 @@ class TemporalEngineTest extends WorkflowEngineContract {
 
     @Test
     void changedCodeIsFoundByVerifyAndParkedWithoutAnEffect() throws Exception {
+        // In development, a node runs changed code without verifying it.
+        properties.put("muster.preset", "production");
         reach(start("k", (wf, work) -> work.a("1") + wf.receive("go", String.class)), WorkflowState.WAITING);
         assertEquals(List.of(), workflows.verify());
         scripts.put("k", (wf, work) -> work.b("2") + wf.receive("go", String.class));
