@@ -1,5 +1,6 @@
 package io.muster.service.outbox;
 
+import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,7 +32,8 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Time is not scaled. One small shard stands for the default 12 shards of 32 MiB, and the rate is divided so that
  * failures and receipts take the same share of it. The jobs of some minutes arrive together, and the clock then jumps
- * to the next ones. One job in a thousand fails. Each day one node crashes, and later all nodes do.
+ * to the next ones. One job in a thousand fails. Muster would keep those for two weeks, which the shard cannot hold, so
+ * an operator deletes them after a day. Each day one node crashes, and later all nodes do.
  */
 @Tag("deep")
 class SimulatedWeekTest extends OutboxFixture {
@@ -131,6 +133,7 @@ class SimulatedWeekTest extends OutboxFixture {
                 assertTrue(tenths < 200, "the outbox is empty");
                 pass(0.1);
             }
+            failed(false).forEach(old -> job().handle(old.key()).delete());
             Map<String, Long> metrics = services().node().metrics();
             assertTrue(metrics.get("muster_shard_bytes" + SHARD + "}") < limit);
             int day = batch / batchesPerDay;
@@ -171,13 +174,16 @@ class SimulatedWeekTest extends OutboxFixture {
         pass(5);
     }
 
-    private void retryTheOldestFailure() throws Exception {
+    /** Returns the failures of the last 24 hours, or the older ones. */
+    private Stream<WorkflowInfo> failed(boolean recent) {
         Instant dayAgo = services().node().host().clock().instant().minus(DAY);
+        return services().workflows().list(WorkflowQuery.ALL.withState(WorkflowState.FAILED)).executions().stream()
+                .filter(failed -> failed.updated().isAfter(dayAgo) == recent);
+    }
+
+    private void retryTheOldestFailure() throws Exception {
         WorkflowInfo oldest =
-                services().workflows().list(WorkflowQuery.ALL.withState(WorkflowState.FAILED)).executions().stream()
-                        .filter(failed -> failed.updated().isAfter(dayAgo))
-                        .min(Comparator.comparing(WorkflowInfo::updated))
-                        .orElseThrow();
+                failed(true).min(Comparator.comparing(WorkflowInfo::updated)).orElseThrow();
         int order = failures.higherEntry(cluster.sim().now().minus(DAY)).getValue();
         repaired = true;
         WorkflowHandle<Void> failure = job().handle(oldest.key());
