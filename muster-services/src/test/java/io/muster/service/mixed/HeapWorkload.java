@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
  */
 final class HeapWorkload implements Workload {
     private static final String PADDING = "r".repeat(40_000);
+    private static final long SMALL_HEAP = 16 << 20;
 
     interface Ticket {
         @Rpc(persisted = true)
@@ -45,18 +46,14 @@ final class HeapWorkload implements Workload {
     private final List<String> jobs = new ArrayList<>();
     private final List<String> printed = new ArrayList<>();
 
-    /**
-     * What the smallest heap allows, with the reserve beside the replies. It is more if placement spreads the shards.
-     */
-    private long shardBytesMax;
-
     HeapWorkload(Tally tally) {
         this.tally = tally;
     }
 
     @Override
     public Map<String, String> configuration(String member) {
-        return Map.of("muster.limits.heap", member.equals("n2") ? "16MiB" : "64MiB");
+        // Only two heaps are large, so that placement gives each shard a member with a small one.
+        return Map.of("muster.limits.heap", List.of("n1", "n3").contains(member) ? "64MiB" : String.valueOf(SMALL_HEAP));
     }
 
     @Override
@@ -84,13 +81,10 @@ final class HeapWorkload implements Workload {
     @Override
     public void prepare(MixedCluster cluster) {
         Services services = cluster.on(cluster.running().getFirst());
-        shardBytesMax = cluster.on("n2").node().metrics().get("muster_shard_max_bytes") * 5 / 4;
         assertThrows(OverloadedException.class, () -> IntStream.range(0, 250).forEach(key -> {
             replies.add(draw(services, key));
-            // A leader that began before it had met n2 logs the lower limit only once the shard is near it.
-            if ((long) key * PADDING.length() > shardBytesMax * 2 / 3) {
-                Waits.doneUninterruptibly(services.node().host(), new CompletableFuture<>(), Duration.ofMillis(500));
-            }
+            // In virtual time, all calls could otherwise end before the members have measured their heaps.
+            Waits.doneUninterruptibly(services.node().host(), new CompletableFuture<>(), Duration.ofMillis(50));
         }));
     }
 
@@ -124,7 +118,7 @@ final class HeapWorkload implements Workload {
     @Override
     public void verify(Services services) {
         IntStream.range(0, replies.size()).forEach(key -> repeat(services, key));
-        services.sharding().status().forEach(shard -> assertTrue(shard.bytes() < shardBytesMax, shard.toString()));
+        services.sharding().status().forEach(shard -> assertTrue(shard.bytes() < SMALL_HEAP, shard.toString()));
     }
 
     @Override
