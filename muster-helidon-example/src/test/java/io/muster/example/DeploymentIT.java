@@ -64,11 +64,14 @@ class DeploymentIT {
     }
 
     @Test
-    void aClusterWithoutTheKeyKeepsItsModeUntilTheKeyIsDeployed() throws Exception {
+    void aClusterWithoutReleasesGetsThemWithTheUpgrade() throws Exception {
+        Path previous = onVersion(Releases.PREVIOUS, BankBuilds.WITHOUT_KEY);
         run(onVersion("4539715e", BankBuilds.WITHOUT_KEY), () -> {
-            rollOut("Muster upgraded", BankBuilds.WITHOUT_KEY, () -> {}, () -> {});
+            rollOut("previous release", previous, () -> {}, () -> {});
             cluster.nodes().forEach(node -> assertFalse(node.printed().contains("opened at index"), node.id()));
-            rollOut("key turned on", BankBuilds.WITH_KEY, () -> {}, () -> {});
+            rollOut("Muster upgraded", BankBuilds.WITHOUT_KEY, () -> {}, () -> {});
+            cluster.nodes().forEach(node -> Await.until("the first release opens", TIMEOUT, () -> node.printed()
+                    .contains("opened at index")));
             changeRule();
         });
     }
@@ -95,7 +98,7 @@ class DeploymentIT {
     }
 
     private Path onVersion(String commit, int build) throws Exception {
-        return BankBuilds.jar(build, directory.resolve("old"), ReleasedExample.jar(commit));
+        return BankBuilds.jar(build, directory.resolve(commit), ReleasedExample.jar(commit));
     }
 
     private void run(Path firstBuild, Deployments deployments) throws IOException {
@@ -195,10 +198,12 @@ class DeploymentIT {
         });
     }
 
-    /** Replaces the nodes from the highest down, with a check after the first and one after the second. */
     private void rollOut(String what, int build, Runnable asCanary, Runnable afterSwitch) throws IOException {
-        Path jar = jar(build);
+        rollOut(what, jar(build), asCanary, afterSwitch);
+    }
 
+    /** Replaces the nodes from the highest down, with a check after the first and one after the second. */
+    private void rollOut(String what, Path jar, Runnable asCanary, Runnable afterSwitch) throws IOException {
         longestCall.set(0);
         List<Runnable> checks = List.of(asCanary, afterSwitch, () -> {});
         for (int step = 0; step < 3; step++) {
