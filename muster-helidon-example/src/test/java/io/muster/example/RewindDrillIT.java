@@ -144,7 +144,10 @@ class RewindDrillIT {
         longestCall.set(0);
         long began = System.nanoTime();
         String index = indexIn(step(steps.get(0)));
-        assertTrue(step(steps.get(1).replace("INDEX", index)).contains("9999 entries"));
+        String rewind = steps.get(1).replace("INDEX", index);
+        assertTrue(muster(1, rewind.split(" ", -1)).contains("A00007"));
+        assertFalse(Files.exists(directory.resolve("lost.jsonl")));
+        assertTrue(step(rewind + " --partial").contains("9999 entries"));
         set(cluster.node("n1"), "A00008", -1);
         step(steps.get(2));
         Duration time = Duration.ofNanos(System.nanoTime() - began);
@@ -158,7 +161,7 @@ class RewindDrillIT {
         Files.delete(directory.resolve("lost.jsonl"));
         step("collections put prices A00007 1");
         index = indexIn(step(steps.get(0).replace("Stock", "prices").replace("discontinue", "clear")));
-        step(steps.get(1).replace("Stock", "prices").replace("INDEX", index));
+        step(steps.get(1).replace("Stock", "prices").replace("INDEX", index) + " --partial");
         step(steps.get(2));
         Map<String, Long> prices = entries("collections", "export", "prices");
         assertEquals(10_000, prices.size());
