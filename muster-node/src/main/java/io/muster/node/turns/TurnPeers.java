@@ -136,9 +136,12 @@ final class TurnPeers {
             ReplicaStanding.Kind kind = theirs == TAKING ? ReplicaStanding.Kind.SAVING : ReplicaStanding.Kind.SERVING;
             state.peers().record(peer, new ReplicaStanding(kind, known.verdict()), now);
         }
-        boolean unfit = stopping || !state.standing().isAvailable() || state.defersTo() != 0;
+        boolean available = state.standing().isAvailable();
+        boolean unfit = stopping || !available || state.defersTo() != 0;
+        long own = state.turn().isHashing() ? TAKING : ticket;
         Packer out = new Packer();
-        out.integer(state.turn().isHashing() ? TAKING : ticket);
+        // A replica that hangs in a write would keep its turn, and may need the very snapshot that waits for it.
+        out.integer(available ? own : NONE);
         out.integer(unfit ? -1 : state.applied());
         out.integer(classes());
         return out.toByteArray();

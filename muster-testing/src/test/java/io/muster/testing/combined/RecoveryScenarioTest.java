@@ -158,6 +158,24 @@ class RecoveryScenarioTest {
     }
 
     @Test
+    void replicasThatHangInAWriteKeepNoSnapshotTurnFromTheirDonor() {
+        for (long seed = 1; seed <= 4; seed++) {
+            Setup setup = new Setup();
+            setup.founders = 5;
+            setup.large = true;
+            setup.keys.put("muster.snapshot.entries", "5");
+            check(seed, setup, run -> {
+                run.round(() -> run.plan.later(
+                        FaultPlan.SETTLING,
+                        () -> submit(run, "n3", Effect.ENDLESS_IGNORING_INTERRUPTS, replica -> !replica.node()
+                                .equals("n3"))));
+
+                assertEquals(0, run.operator.actions());
+            });
+        }
+    }
+
+    @Test
     void aReplicaThatCannotDecodeAWriteTakesTheStateOfOneThatCould() {
         check(new Setup(), run -> {
             run.round(() -> submit(
