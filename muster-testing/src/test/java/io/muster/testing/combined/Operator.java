@@ -36,6 +36,7 @@ final class Operator {
     private static final int ACTIONS_MAX = 20;
     private static final Pattern UNCERTAIN = Pattern.compile("(n\\d) may have applied it");
     private static final Pattern START_ON = Pattern.compile("first start the previous build on (n\\d)");
+    private static final Pattern BEHIND = Pattern.compile("the log of node (n\\d) is behind");
     private static final Pattern INDEX = Pattern.compile("muster void --group \\S+ --index (\\d+)");
 
     /** What a status can ask for, in the order in which the operator attends to it. */
@@ -63,6 +64,8 @@ final class Operator {
     private final ControlCheck control;
     // The members that were restarted in this round with the cause of a failure removed.
     private final Set<String> restarted = new HashSet<>();
+    // The members whose state could not be chosen in this round, because their log is behind.
+    private final Set<String> behind = new HashSet<>();
     // The drift of the state that each node has last served as a replica.
     private final Map<String, Integer> lastServed = new HashMap<>();
     private BooleanSupplier busy = () -> false;
@@ -87,6 +90,7 @@ final class Operator {
         failures = 0;
         chosen = null;
         restarted.clear();
+        behind.clear();
         lastServed.clear();
         control.beginRound();
     }
@@ -282,7 +286,8 @@ final class Operator {
     }
 
     private void adopt(Request request) {
-        List<String> withLog = foremost(cluster.holders(), ClusterStatus::commitIndex);
+        List<String> withLog =
+                preferably(foremost(cluster.holders(), ClusterStatus::commitIndex), id -> !behind.contains(id));
         List<String> replicas = preferably(withLog, id -> !cluster.isStandby(id));
         List<String> applying = preferably(
                 replicas, id -> !String.valueOf(cluster.status(id).reason()).startsWith("MUSTER-0403"));
@@ -337,13 +342,18 @@ final class Operator {
         String id = run.setup.isHolder(request.node) ? request.node : dice.any(cluster.holders());
         long began = run.agenda.now();
         busy = cluster.command(id, name, command, failure -> {
-            Matcher advised = START_ON.matcher(failure == null ? "" : failure.getMessage());
+            String message = failure == null ? "" : failure.getMessage();
+            BEHIND.matcher(message).results().forEach(found -> behind.add(found.group(1)));
+            Matcher advised = START_ON.matcher(message);
             if (advised.find()) {
                 String standby = advised.group(1);
                 run.plan.later(0, () -> run.rollout.pin(standby, activeBuild(standby)));
             } else if (failure != null && hasHalted(id) && failure.getMessage().contains("after its restart")) {
                 // The liveness probe restarts a halted node, and the number of actions stays bounded.
                 run.coverage.count("operator: commands on a halted node");
+            } else if (message.contains("it goes on by itself")) {
+                // A replica whose write ignores interrupts takes the state at its restart. The round must still recover.
+                run.coverage.count("operator: commands that end later");
             } else if (failure != null && cluster.disturbedAt() < began && ++failures == FAILURES_MAX) {
                 run.timeline.fail("the command for " + request.remedy + " fails", failure.getMessage());
             }
