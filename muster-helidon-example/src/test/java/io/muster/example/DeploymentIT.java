@@ -70,8 +70,9 @@ class DeploymentIT {
             rollOut("previous release", previous, () -> {}, () -> {});
             cluster.nodes().forEach(node -> assertFalse(node.printed().contains("opened at index"), node.id()));
             rollOut("Muster upgraded", BankBuilds.WITHOUT_KEY, () -> {}, () -> {});
-            cluster.nodes().forEach(node -> Await.until("the first release opens", TIMEOUT, () -> node.printed()
-                    .contains("opened at index")));
+            cluster.nodes()
+                    .forEach(node -> Await.until("the first release opens", TIMEOUT, () -> node.printed()
+                            .contains("opened at index")));
             changeRule();
         });
     }

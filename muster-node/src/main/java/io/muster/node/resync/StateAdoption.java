@@ -1,6 +1,5 @@
 package io.muster.node.resync;
 
-import io.muster.node.state.ApplyGate;
 import io.muster.ServiceException;
 import io.muster.ServiceException.Reason;
 import io.muster.codec.msgpack.Packer;
@@ -12,6 +11,7 @@ import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.NodeAccess;
 import io.muster.node.peer.MemberInfo;
+import io.muster.node.state.ApplyGate;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
@@ -284,13 +284,14 @@ public final class StateAdoption {
      */
     private static boolean dispatch(GroupAccess group, Step step, Runnable task) {
         ApplyGate gate = group.state().gate();
-        boolean done = switch (step) {
-            // The applier may be busy for longer than the PROBE timeout.
-            case COMMIT -> runNow(task);
-            case BUILD, STANDBY, WAITING -> gate != null && gate.running() != null && runNow(task);
-            case REPLACE -> gate != null && gate.preempt(task);
-            case SNAPSHOT, CHOOSE -> false;
-        };
+        boolean done =
+                switch (step) {
+                    // The applier may be busy for longer than the PROBE timeout.
+                    case COMMIT -> runNow(task);
+                    case BUILD, STANDBY, WAITING -> gate != null && gate.running() != null && runNow(task);
+                    case REPLACE -> gate != null && gate.preempt(task);
+                    case SNAPSHOT, CHOOSE -> false;
+                };
         return done || group.onApplier(task);
     }
 

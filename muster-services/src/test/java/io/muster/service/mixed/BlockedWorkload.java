@@ -1,6 +1,5 @@
 package io.muster.service.mixed;
 
-import io.muster.service.sharding.internal.Suspects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +12,7 @@ import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.job.JobOptions;
 import io.muster.service.schedule.Schedule;
+import io.muster.service.sharding.internal.Suspects;
 import io.muster.service.topic.DurableTopic;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.Backoff;
@@ -203,7 +203,8 @@ final class BlockedWorkload implements Workload {
         blocked.forEach(work -> tally.count("blocked: " + work));
         for (Work work : List.copyOf(blocked)) {
             Set<Work> moving = Set.of(work);
-            if (HANGING.contains(work) && cluster.running().stream().map(cluster::on).anyMatch(Suspects::runOn)) {
+            if (HANGING.contains(work)
+                    && cluster.running().stream().map(cluster::on).anyMatch(Suspects::runOn)) {
                 // A node runs only one piece of work that has lived through three crashes, so all long work must end.
                 moving = HANGING;
                 holders.cancelExports(services);

@@ -53,7 +53,8 @@ final class HeapWorkload implements Workload {
     @Override
     public Map<String, String> configuration(String member) {
         // Only two heaps are large, so that placement gives each shard a member with a small one.
-        return Map.of("muster.limits.heap", List.of("n1", "n3").contains(member) ? "64MiB" : String.valueOf(SMALL_HEAP));
+        return Map.of(
+                "muster.limits.heap", List.of("n1", "n3").contains(member) ? "64MiB" : String.valueOf(SMALL_HEAP));
     }
 
     @Override

@@ -352,7 +352,8 @@ final class Operator {
                 // The liveness probe restarts a halted node, and the number of actions stays bounded.
                 run.coverage.count("operator: commands on a halted node");
             } else if (message.contains("it goes on by itself")) {
-                // A replica whose write ignores interrupts takes the state at its restart. The round must still recover.
+                // A replica whose write ignores interrupts takes the state at its restart. The round must still
+                // recover.
                 run.coverage.count("operator: commands that end later");
             } else if (failure != null && cluster.disturbedAt() < began && ++failures == FAILURES_MAX) {
                 run.timeline.fail("the command for " + request.remedy + " fails", failure.getMessage());

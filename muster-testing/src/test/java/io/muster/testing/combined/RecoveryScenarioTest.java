@@ -116,8 +116,8 @@ class RecoveryScenarioTest {
                     run.plan.drift(List.of("n1", "n3"));
                     run.plan.later(
                             3_000,
-                            () -> submit(
-                                    run, "n2", effect, replica -> !replica.node().equals("n2")));
+                            () -> submit(run, "n2", effect, replica -> !replica.node()
+                                    .equals("n2")));
                 });
 
                 assertTrue(run.coverage.counted("operator: adopt") > 0);
