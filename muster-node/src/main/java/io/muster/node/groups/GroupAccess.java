@@ -8,6 +8,7 @@ import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.standing.ReplicaStanding;
+import io.muster.node.state.ApplyGate;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.state.Capture;
 import io.muster.node.state.GroupStateMachine;
@@ -143,6 +144,18 @@ public class GroupAccess {
     /** Runs a task on the applier, also while the group is stopped. Returns false if the node is stopping. */
     public boolean onApplier(Runnable task) {
         return access.loop().applier(id()).offer(new ApplyTask.Run(id(), state(), progress -> task.run()));
+    }
+
+    /** Returns whether the applier is in one of this group's writes. */
+    public boolean isRunningWrite() {
+        ApplyGate gate = state().gate();
+        return gate != null && gate.running() != null;
+    }
+
+    /** See {@link ApplyGate#preempt}. */
+    public boolean preemptWrite(Runnable task) {
+        ApplyGate gate = state().gate();
+        return gate != null && gate.preempt(task);
     }
 
     /** Tells the applier to go on, after restoring the snapshot {@code mark} if that is not null. */

@@ -11,7 +11,6 @@ import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.NodeAccess;
 import io.muster.node.peer.MemberInfo;
-import io.muster.node.state.ApplyGate;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
@@ -283,13 +282,12 @@ public final class StateAdoption {
      * finish its writes. Returns false if the node is stopping.
      */
     private static boolean dispatch(GroupAccess group, Step step, Runnable task) {
-        ApplyGate gate = group.state().gate();
         boolean done =
                 switch (step) {
                     // The applier may be busy for longer than the PROBE timeout.
                     case COMMIT -> runNow(task);
-                    case BUILD, STANDBY, WAITING -> gate != null && gate.running() != null && runNow(task);
-                    case REPLACE -> gate != null && gate.preempt(task);
+                    case BUILD, STANDBY, WAITING -> group.isRunningWrite() && runNow(task);
+                    case REPLACE -> group.preemptWrite(task);
                     case SNAPSHOT, CHOOSE -> false;
                 };
         return done || group.onApplier(task);
