@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.Host;
+import io.muster.service.entity.EntityType;
+import io.muster.service.entity.Rpc;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.job.JobOptions;
@@ -189,6 +192,45 @@ class StuckWorkTest extends WorkFixture {
         List.of(600, 600).forEach(node().jobs().of(Work::export)::enqueue);
         node().jobs().of(Work::call).enqueue(0);
         assertStuck(50, "activity job:call: all activity slots of its node are held by job:export");
+    }
+
+    interface Scale {
+        @Rpc(persisted = true)
+        void weigh() throws InterruptedException;
+    }
+
+    private void registerScale(Services on) {
+        Host host = on.node().host();
+        on.entities()
+                .register(EntityType.<Scale>builder("scale", Scale.class, self -> () -> host.sleep(Duration.ofDays(1)))
+                        .build());
+    }
+
+    @Test
+    void workThatWaitsToRunAloneAfterCrashesIsListedWithThatCause() {
+        start(8, this::registerScale, Service.ENTITIES);
+        for (String key : List.of("a", "b")) {
+            node().jobs().of(Work::export).enqueue(key, 1800, StartOptions.DEFAULT);
+            node().entities().of(Scale.class).ref(key).tell(Scale::weigh);
+        }
+        for (int i = 0; i < 4; i++) {
+            run(20);
+            cluster.sim().ids().forEach(cluster.sim()::crash);
+            cluster.sim().ids().forEach(cluster.sim()::restart);
+        }
+        run(80);
+        String cause = ": it waits for its turn, because a node runs work alone after three crashes";
+        List<String> listed = listed(ProblemKind.STUCK_WORK);
+        assertTrue(listed.containsAll(List.of("entity scale" + cause, "job:export" + cause)), listed::toString);
+
+        List.of("a", "b").forEach(node().jobs().of(Work::export)::cancel);
+        run(10);
+        assertEquals(
+                List.of("entity scale" + cause),
+                listed(ProblemKind.STUCK_WORK).stream()
+                        .filter(each -> each.endsWith(cause))
+                        .toList());
+        assertStuck(50, "entity scale: a call does not return", "entity scale" + cause);
     }
 
     @Test

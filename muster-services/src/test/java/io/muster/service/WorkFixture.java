@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 
 /** A simulated cluster with jobs and workflows that are slow, fail or wait as their arguments say. */
@@ -68,6 +69,10 @@ abstract class WorkFixture {
     }
 
     void start(int activities) {
+        start(activities, on -> {}, Service.LOCKS);
+    }
+
+    void start(int activities, Consumer<Services> setUp, Service other) {
         cluster = new ServiceCluster(
                 1,
                 Map.of(
@@ -102,9 +107,10 @@ abstract class WorkFixture {
                                             .withName("retried")
                                             .withAttempts(ActivityOptions.DEFAULT.withRetries(100)));
                     on.workflowRegistry().register(Order.class, WorkflowOptions.named("order"), Order::new);
+                    setUp.accept(on);
                 },
                 Service.WORKFLOWS,
-                Service.LOCKS);
+                other);
         run(15);
     }
 

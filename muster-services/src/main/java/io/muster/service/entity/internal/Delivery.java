@@ -85,8 +85,10 @@ final class Delivery implements Activation.Job {
             worker.hold(entity, known.reason());
             return;
         }
-        Optional<ShardLeader.Permit> admitted =
-                message.token() == leader.token() ? Optional.of(() -> {}) : leader.admit(message.id());
+        Optional<ShardLeader.Permit> admitted = message.token() == leader.token()
+                ? Optional.of(() -> {})
+                : leader.admit(
+                        message.id(), worker.track(entity), entity.address().id());
         if (admitted.isEmpty()) {
             record(InboxCommand.Failed.dead(
                     message.id(), ShardLeader.ATTEMPTS_MAX + " deliveries during which the JVM ended"));

@@ -345,9 +345,12 @@ final class EntityWorker implements PartWorker {
         }
     }
 
+    DueWork track(Activation entity) {
+        return leader.track(WorkKind.ENTITY_CALL, "entity " + entity.address().type());
+    }
+
     private void work(Activation entity, Activation.Job first) throws InterruptedException {
-        DueWork progress =
-                leader.track(WorkKind.ENTITY_CALL, "entity " + entity.address().type());
+        DueWork progress = track(entity);
         for (Activation.Job job = first; job != null; ) {
             boolean completed = false;
             try {

@@ -47,6 +47,24 @@ public final class DueWork implements TimerDriver.Progress {
         hold(new Reason(cause, example, false));
     }
 
+    /**
+     * Reports this work in place of the work that the thread has begun. The returned action ends this work, and begins
+     * the other anew.
+     */
+    public Runnable replaceCurrent(String cause, String example) {
+        DueWork replaced = OF_THREAD.get();
+        if (replaced != null) {
+            replaced.end();
+        }
+        heldUp(cause, example);
+        return () -> {
+            end();
+            if (replaced != null) {
+                replaced.begin(replaced.reason.cause, replaced.reason.example);
+            }
+        };
+    }
+
     /** Like {@link #heldUp}, for work that a database or another group has refused. */
     public void refused(String cause, String example) {
         hold(new Reason(cause, example, true));

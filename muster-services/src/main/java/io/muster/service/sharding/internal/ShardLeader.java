@@ -35,6 +35,8 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     public static final int ATTEMPTS_MAX = 6;
 
     private static final int ALONE_AFTER = 3;
+    private static final String WAITS_FOR_TURN =
+            "it waits for its turn, because a node runs work alone after three crashes";
     /** An upper bound on the bytes that {@code ShardCommand.Run} adds to a part's command. */
     private static final int RUN_OVERHEAD = 64;
 
@@ -236,14 +238,22 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
      *
      * <p>Apply must call {@link PartContext#settled} with the same name when the work has an outcome, is set aside or
      * is removed.
+     *
+     * @param progress reports a long wait as stuck work, with {@code example}
      */
-    public Optional<Permit> admit(String work) throws InterruptedException {
+    public Optional<Permit> admit(String work, DueWork progress, String example) throws InterruptedException {
         String stored = part.name() + "/" + work;
         int before = tenure.shards().local(shard(), state -> state.attemptsBefore(stored, token()));
         if (before >= ATTEMPTS_MAX) {
             return Optional.empty();
         }
-        Runnable leave = gate.enter(before >= ALONE_AFTER);
+        Runnable endWait = progress.replaceCurrent(WAITS_FOR_TURN, example);
+        Runnable leave;
+        try {
+            leave = gate.enter(before >= ALONE_AFTER);
+        } finally {
+            endWait.run();
+        }
         boolean admitted = false;
         try {
             tenure.write(new ShardCommand.Attempt(token(), stored));

@@ -301,6 +301,10 @@ public final class JournalWorker implements PartWorker {
         startQueued();
     }
 
+    private Optional<ShardLeader.Permit> admit(RunKey key, Execution run) throws InterruptedException {
+        return leader.admit(Long.toString(run.serial()), leader.track(FailingSteps.kindOf(run), key.type()), key.key());
+    }
+
     /** Replays a run, or returns false if this node cannot. */
     private boolean take(RunKey key, Execution run, Wakeup wakeup) throws InterruptedException {
         WorkflowType type = engine.catalog().workflow(key.type());
@@ -312,7 +316,7 @@ public final class JournalWorker implements PartWorker {
             return false;
         }
         boolean inherited = run.token() != leader.token();
-        Optional<ShardLeader.Permit> permit = inherited ? leader.admit(Long.toString(run.serial())) : Optional.empty();
+        Optional<ShardLeader.Permit> permit = inherited ? admit(key, run) : Optional.empty();
         RunWriter writer = new RunWriter(this, run, permit.orElse(null));
         Admission admission = run.extras().given().admission();
         if (admission != null && admission.scope() == Admission.Scope.EXECUTION) {
