@@ -46,7 +46,9 @@ class FailedWritesIT {
 
     @Test
     void aBadRequestFailsAlone() throws Exception {
-        List<String> command = ProcessCluster.javaJar(jar(), "-Dmuster.management.admin-token=" + TOKEN);
+        // On a slow machine, the default limit would void the write before the operator's command does.
+        List<String> command = ProcessCluster.javaJar(
+                jar(), "-Dmuster.management.admin-token=" + TOKEN, "-Dmuster.health.stuck-after=1h");
         try (ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             cluster = started;
