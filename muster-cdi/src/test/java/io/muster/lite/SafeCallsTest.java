@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.Replicated;
+import io.muster.testing.scale.Timeouts;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +72,7 @@ class SafeCallsTest {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            assertTrue(jvm.waitFor(5, TimeUnit.MINUTES) && jvm.exitValue() == 0, Files.readString(log));
+            assertTrue(jvm.waitFor(Timeouts.scale(5), TimeUnit.MINUTES) && jvm.exitValue() == 0, Files.readString(log));
         } finally {
             jvm.destroyForcibly();
         }

@@ -2,6 +2,7 @@ package io.muster.example;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs other programs with a time limit, and with their output in a file. */
 final class Commands {
-    private static final int MINUTES_MAX = 15;
+    private static final long MINUTES_MAX = Timeouts.scale(15);
     private static final int SHOWN_CHARS = 6_000;
 
     private Commands() {}

@@ -77,6 +77,8 @@ public final class ProgramTestRunner extends SummaryGeneratingListener implement
         if (test.isTest()) {
             long millis = (System.nanoTime() - startedAt) / 1_000_000;
             out.println(result.getStatus() + " in " + millis + " ms: " + test.getUniqueId());
+            // The summary is missing if the JVM is ended at its time limit.
+            result.getThrowable().ifPresent(failure -> failure.printStackTrace(out));
         }
     }
 }

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  */
 final class ReleasedProgram {
     private static final Path TARGET = Path.of("target").toAbsolutePath();
+    private static final String TIME_FACTOR = "muster.test.time-factor";
 
     private final Path directory;
     private final Path classes;
@@ -135,6 +136,7 @@ final class ReleasedProgram {
         }
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add("-D" + TIME_FACTOR + "=" + System.getProperty(TIME_FACTOR, "1"));
         command.addAll(List.of("-ea", "-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath()));
         command.addAll(List.of(ProgramTestRunner.class.getName(), testClasses.toString()));
         command.addAll(leftOut);
