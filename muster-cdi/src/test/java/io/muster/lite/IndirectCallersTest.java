@@ -6,9 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Replayable;
 import io.muster.cdi.Container;
-import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Warnings;
+import io.muster.service.lock.Held;
+import io.muster.service.lock.Locks;
 import io.smallrye.mutiny.Uni;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -477,13 +478,11 @@ class IndirectCallersTest {
             echo.errorOfOneHalf(tries);
         }
 
-        public void errorOfAWayBack(int tries) {
-            echo.errorAfterAnAssignment(tries);
-        }
-
+        /** The assignment ends the filter's analysis early. With two ways back, the order of the methods is free. */
         public void errorAfterAnAssignment(int tries) {
             if (tries > 0) {
                 echo.errorOfAWayBack(tries - 1);
+                echo.errorOfAnotherWayBack(tries - 1);
             }
             spare = new Card();
             cards.first().name = spare.name;
@@ -493,8 +492,6 @@ class IndirectCallersTest {
     /** Forms a cycle with {@link Relay}. */
     @ApplicationScoped
     public static class Echo {
-        private Card spare = new Card();
-
         @Inject
         Relay relay;
 
@@ -513,13 +510,8 @@ class IndirectCallersTest {
             relay.errorAfterAnAssignment(tries);
         }
 
-        /** The assignment ends the filter's analysis early. Both beans have this method, so their order is free. */
-        public void errorAfterAnAssignment(int tries) {
-            if (tries > 0) {
-                relay.errorOfAWayBack(tries - 1);
-            }
-            spare = new Card();
-            relay.first().name = spare.name;
+        public void errorOfAnotherWayBack(int tries) {
+            relay.errorAfterAnAssignment(tries);
         }
     }
 
@@ -641,6 +633,9 @@ class IndirectCallersTest {
         private final Card draft = new Card();
 
         @Inject
+        Locks locks;
+
+        @Inject
         Cards cards;
 
         public void save(Card card) {
@@ -655,18 +650,21 @@ class IndirectCallersTest {
             return draft.name;
         }
 
-        @DeterminismReviewed("MUSTER-1162: it has one caller")
+        /** Without the lock, the filter would select the callers for saving what was read. */
         public void edit(Preview mode) {
-            Card card = cards.first();
-            card.name = "edited";
-            mode.finish(this, card);
+            try (Held _ = locks.lock("cards").tryAcquire().orElseThrow()) {
+                Card card = cards.first();
+                card.name = "edited";
+                mode.finish(this, card);
+            }
         }
 
-        @DeterminismReviewed("MUSTER-1162: it has one caller")
         public void move(Cards target) {
-            Card card = cards.first();
-            card.name = "moved";
-            target.save(card);
+            try (Held _ = locks.lock("cards").tryAcquire().orElseThrow()) {
+                Card card = cards.first();
+                card.name = "moved";
+                target.save(card);
+            }
         }
 
         public Long total() {
