@@ -98,8 +98,12 @@ public final class DivergenceDetector extends Comparison {
         if (wanted != null && !wanted.isStalled()) {
             return text + ". This node is taking the state of " + donorOf(wanted);
         }
-        long key = answeringKey();
-        String answers = key == 0 ? "" : "Only node " + nameOf(members, key) + " answers calls. ";
+        if (wanted != null && wanted.isChosen()) {
+            return text + ". The chosen replica has not given its state. If it is on standby, start the previous build"
+                    + " there. To choose again, run: " + adoptCommand(context.group());
+        }
+        Membership.Member only = members.member(answeringKey());
+        String answers = only == null ? "" : "Only node " + MemberInfo.of(only).id() + " answers calls. ";
         return isDisputed() ? text + ". " + answers + remedy(context.group()) : text;
     }
 
@@ -140,8 +144,11 @@ public final class DivergenceDetector extends Comparison {
 
     /** Returns what an operator must do about a dispute. */
     public static String remedy(String group) {
-        return "No state is copied until it is known which is right. To choose one, run: muster adopt --group " + group
-                + " --from NODE";
+        return "No state is copied until it is known which is right. To choose one, run: " + adoptCommand(group);
+    }
+
+    private static String adoptCommand(String group) {
+        return "muster adopt --group " + group + " --from NODE";
     }
 
     private static String donorOf(Repair repair) {

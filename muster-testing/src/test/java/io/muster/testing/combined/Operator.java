@@ -231,10 +231,10 @@ final class Operator {
         } else if (cluster.absent() != null && !run.plan.isLostForGood()) {
             run.coverage.count("operator: missing members");
             cluster.endAbsence();
+        } else if (request.remedy == Remedy.PREVIOUS_BUILD || asksForBuildOnChosen(request)) {
+            startPreviousBuild(request);
         } else if (request.remedy == Remedy.ADOPT) {
             adopt(request);
-        } else if (request.remedy == Remedy.PREVIOUS_BUILD) {
-            startPreviousBuild(request);
         } else if (request.remedy == Remedy.CORRECTED_BUILD) {
             run.rollout.begin(run.rollout.target(), false);
         } else if (request.remedy == Remedy.VOID) {
@@ -242,6 +242,15 @@ final class Operator {
         } else {
             removeCause(request.node);
         }
+    }
+
+    private boolean asksForBuildOnChosen(Request request) {
+        return request.remedy == Remedy.ADOPT
+                && request.text.contains("start the previous build there")
+                && chosen != null
+                && cluster.isUp(chosen)
+                && cluster.isStandby(chosen)
+                && !hasStartedActiveBuild();
     }
 
     /** Voids a write. If a caller has its result, the remedy that loses nothing must suffice. */

@@ -253,6 +253,31 @@ class DisputeScenarioTest {
     }
 
     @Test
+    void theOthersSayWhatAChosenStandbyNeedsAfterACrash() {
+        start(3);
+        writeWithBiasOn("n2", "n3");
+        // No snapshot covers this write, so only the previous build can apply it.
+        told.put("last", sim.node("n1").group(GROUP).<Long>write("last", TIMEOUT));
+        sim.ids().forEach(sim::crash);
+        sim.ids().forEach(id -> versions.put(id, 2));
+        sim.ids().forEach(sim::restart);
+        assertAsksForAChoice("n2");
+        adopt("n1");
+        sim.runFor(TIMEOUT);
+
+        String warning = String.valueOf(sim.node("n2").glance(GROUP).warning());
+        assertTrue(warning.contains("If it is on standby, start the previous build there"), warning);
+        assertFalse(warning.contains("answers calls"), warning);
+
+        sim.stop("n1");
+        versions.put("n1", 1);
+        sim.restart("n1");
+        awaitReady("n2");
+        deploy("n1");
+        assertAllHaveWhatWasTold();
+    }
+
+    @Test
     void aWipedNodeGetsNoDisputedState() {
         start(5);
         writeWithBiasOn("n2", "n3", "n4");
