@@ -112,7 +112,7 @@ final class ReleasedProgram {
      */
     void test(Collection<String> leftOut) throws IOException, InterruptedException {
         compile("test", testClasses);
-        runTests(leftOut);
+        runTests(leftOut, System.getProperty(TIME_FACTOR, "1"));
     }
 
     /**
@@ -125,10 +125,11 @@ final class ReleasedProgram {
             throws IOException, InterruptedException {
         ReleasedProgram program = new ReleasedProgram(directory);
         program.javac(tests, roots, program.testClasses);
-        program.runTests(leftOut);
+        // One of these tests expects a duration that the factor would change.
+        program.runTests(leftOut, "1");
     }
 
-    private void runTests(Collection<String> leftOut) throws IOException, InterruptedException {
+    private void runTests(Collection<String> leftOut, String timeFactor) throws IOException, InterruptedException {
         String runner = ProgramTestRunner.class.getName().replace('.', '/') + ".class";
         try (InputStream in = ProgramTestRunner.class.getResourceAsStream("/" + runner)) {
             Files.createDirectories(testClasses.resolve(runner).getParent());
@@ -136,7 +137,7 @@ final class ReleasedProgram {
         }
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add("-D" + TIME_FACTOR + "=" + System.getProperty(TIME_FACTOR, "1"));
+        command.add("-D" + TIME_FACTOR + "=" + timeFactor);
         command.addAll(List.of("-ea", "-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath()));
         command.addAll(List.of(ProgramTestRunner.class.getName(), testClasses.toString()));
         command.addAll(leftOut);
