@@ -233,14 +233,22 @@ public final class Readiness {
         return new Reason(
                 NodeCodes.NOT_READY,
                 reached.stream()
-                        .map(each -> "; " + MemberInfo.of(each).id() + " "
-                                + state.peers().of(each.key(), now).kind().text())
+                        .map(each -> "; " + MemberInfo.of(each).id() + " " + describe(state.peers(), each.key(), now))
                         .collect(Collectors.joining(
                                 "", "no replica serves this group", ". The status of a member says why")));
     }
 
     private static boolean answersNoCalls(PeerStandings peers, long key, long now) {
-        return peers.isOut(key, now) || peers.of(key, now).kind() == ReplicaStanding.Kind.DEFERRING;
+        return peers.isOut(key, now)
+                || peers.isBehind(key, now)
+                || peers.of(key, now).kind() == ReplicaStanding.Kind.DEFERRING;
+    }
+
+    private static String describe(PeerStandings peers, long key, long now) {
+        ReplicaStanding standing = peers.of(key, now);
+        return standing.serves() && peers.isBehind(key, now)
+                ? "cannot catch up"
+                : standing.kind().text();
     }
 
     private @Nullable Reason ofNode() {

@@ -222,6 +222,20 @@ class DisputeScenarioTest {
     }
 
     @Test
+    void aMemberThatCannotCatchUpKeepsNoOtherNodeReady() {
+        start(3);
+        sim.crash("n3");
+        writeWithBiasOn("n2");
+        compact();
+        sim.restart("n3");
+        deploy("n1");
+        sim.runFor(Duration.ofSeconds(10));
+
+        String reason = String.valueOf(sim.node("n2").glance(GROUP).reason());
+        assertTrue(reason.contains("n1 is on standby") && reason.contains("n3 cannot catch up"), reason);
+    }
+
+    @Test
     void aRolloutWaitsAtItsFirstNodeUntilAStateIsChosen() {
         start(3);
         writeWithBiasOn("n2", "n3");
