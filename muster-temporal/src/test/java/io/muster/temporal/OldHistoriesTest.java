@@ -121,6 +121,16 @@ class OldHistoriesTest {
                     d479194e/failure         | [undo second #1, undo first #1]
                     d479194e/continue-before | []
                     d479194e/continue        | [note 7]
+                    34d9aed3/retry           | [flaky #2]
+                    34d9aed3/timers          | [no signal]
+                    34d9aed3/signals         | [go7]
+                    34d9aed3/children        | [child #1]
+                    34d9aed3/children-child  | [child #1]
+                    34d9aed3/any             | [quick #1]
+                    34d9aed3/cancel          | [undo second #1, undo first #1]
+                    34d9aed3/failure         | [undo second #1, undo first #1]
+                    34d9aed3/continue-before | []
+                    34d9aed3/continue        | [note 7]
                     """)
     void aRecordedHistoryReplays(String name, String seen) throws Exception {
         // The SDK's own reader needs a further library.

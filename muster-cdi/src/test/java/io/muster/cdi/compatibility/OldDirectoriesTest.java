@@ -35,7 +35,8 @@ class OldDirectoriesTest {
                 "775dac3b/beans.zip",
                 "6b11f25f/beans.zip",
                 "d479194e/beans.zip",
-                "465c704d/beans.zip"
+                "465c704d/beans.zip",
+"34d9aed3/beans.zip"
             })
     void snapshotsAndLogOpenWhole(String archive) throws IOException {
         Archives.unpack(archive, root);

@@ -66,7 +66,8 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
+"34d9aed3"})
     void thePromisesKeepAReplayFromRunningTheVoidedWrite(String commit) throws IOException {
         unpack(commit + "/journal-log.zip");
         try (ReleasedJournal cluster = new ReleasedJournal(root, 3)) {
@@ -79,7 +80,8 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
+"34d9aed3"})
     void theLogAloneKeepsTheWriteVoid(String commit) throws IOException {
         unpack(commit + "/journal-log.zip");
         for (String node : NODES) {
@@ -94,7 +96,8 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
+"34d9aed3"})
     void theActiveReleaseContinuesFromItsSnapshots(String commit) throws IOException {
         unpack(commit + "/journal-stopped.zip");
         try (ReleasedJournal cluster = new ReleasedJournal(root, 3)) {
@@ -108,7 +111,8 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
+"34d9aed3"})
     void anotherReleaseTakesOverAfterAnOrderlyStop(String commit) throws IOException {
         unpack(commit + "/journal-stopped.zip");
         List<Path> records = stopRecords();
@@ -137,7 +141,9 @@ class OldReleasesTest {
         "d479194e, v2",
         "d479194e, v3",
         "465c704d, v2",
-        "465c704d, v3"
+        "465c704d, v3",
+"34d9aed3, v2",
+        "34d9aed3, v3"
     })
     void aBackupIsRestoredForItsReleaseAndForAnother(String commit, String version) throws IOException {
         unpack(commit + "/journal-backup.zip");
@@ -160,7 +166,9 @@ class OldReleasesTest {
                 "d479194e/diary-stopped.zip",
                 "d479194e/diary-backup.zip",
                 "465c704d/diary-stopped.zip",
-                "465c704d/diary-backup.zip"
+                "465c704d/diary-backup.zip",
+"34d9aed3/diary-stopped.zip",
+                "34d9aed3/diary-backup.zip"
             })
     void aNewBuildOfABeanTakesOverWithoutRepeatingItsMigration(String archive) throws IOException {
         unpack(archive);
@@ -181,7 +189,8 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"775dac3b", "6b11f25f", "d479194e", "465c704d"})
+    @ValueSource(strings = {"775dac3b", "6b11f25f", "d479194e", "465c704d",
+"34d9aed3"})
     void aPreparedSwitchEndsWithThePrecopyAndTheChangesInItsLog(String commit) throws IOException {
         unpack(commit + "/prices-prepared.zip");
         AtomicInteger patches = new AtomicInteger();

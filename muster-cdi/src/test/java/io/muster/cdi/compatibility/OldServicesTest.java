@@ -101,7 +101,10 @@ class OldServicesTest {
         "d479194e/compressed.zip, true",
         "465c704d/log.zip, false",
         "465c704d/snapshots.zip, true",
-        "465c704d/compressed.zip, true"
+        "465c704d/compressed.zip, true",
+"34d9aed3/log.zip, false",
+        "34d9aed3/snapshots.zip, true",
+        "34d9aed3/compressed.zip, true"
     })
     void aClusterFinishesTheWorkInItsDirectories(String archive, boolean snapshots) throws Exception {
         unpack(archive);
@@ -133,7 +136,9 @@ class OldServicesTest {
         "d479194e/backup.zip",
         "d479194e/encrypted-backup.zip",
         "465c704d/backup.zip",
-        "465c704d/encrypted-backup.zip"
+        "465c704d/encrypted-backup.zip",
+"34d9aed3/backup.zip",
+        "34d9aed3/encrypted-backup.zip"
     })
     void aRestoredNodeFinishesTheWorkInItsBackup(String archive) throws Exception {
         unpack(archive);
@@ -158,7 +163,8 @@ class OldServicesTest {
         "775dac3b/backup.zip",
         "6b11f25f/backup.zip",
         "d479194e/backup.zip",
-        "465c704d/backup.zip"
+        "465c704d/backup.zip",
+"34d9aed3/backup.zip"
     })
     void theTestKitLoadsEveryServiceOfABackup(String archive) throws IOException {
         unpack(archive);
@@ -186,7 +192,9 @@ class OldServicesTest {
         "d479194e/log.zip",
         "d479194e/snapshots.zip",
         "465c704d/log.zip",
-        "465c704d/snapshots.zip"
+        "465c704d/snapshots.zip",
+"34d9aed3/log.zip",
+        "34d9aed3/snapshots.zip"
     })
     void aChangeStreamDeliversEachWaitingEventOnce(String archive) throws IOException {
         unpack(archive);
@@ -214,7 +222,9 @@ class OldServicesTest {
         "d479194e/log.zip",
         "d479194e/snapshots.zip",
         "465c704d/log.zip",
-        "465c704d/snapshots.zip"
+        "465c704d/snapshots.zip",
+"34d9aed3/log.zip",
+        "34d9aed3/snapshots.zip"
     })
     void aFullShardKeepsTheSameResultsAndReceipts(String archive) throws IOException {
         unpack(archive);
@@ -234,7 +244,9 @@ class OldServicesTest {
         "d479194e/log.zip",
         "d479194e/snapshots.zip",
         "465c704d/log.zip",
-        "465c704d/snapshots.zip"
+        "465c704d/snapshots.zip",
+"34d9aed3/log.zip",
+        "34d9aed3/snapshots.zip"
     })
     void anOldFailureCanBeRepairedAndADroppedOneStaysListed(String archive) throws Exception {
         unpack(archive);
@@ -252,7 +264,9 @@ class OldServicesTest {
         "d479194e/log.zip",
         "d479194e/snapshots.zip",
         "465c704d/log.zip",
-        "465c704d/snapshots.zip"
+        "465c704d/snapshots.zip",
+"34d9aed3/log.zip",
+        "34d9aed3/snapshots.zip"
     })
     void anOldFailureKeepsItsTimeAndItsRetention(String archive) throws Exception {
         unpack(archive);
@@ -268,7 +282,9 @@ class OldServicesTest {
         "d479194e/log.zip",
         "d479194e/snapshots.zip",
         "465c704d/log.zip",
-        "465c704d/snapshots.zip"
+        "465c704d/snapshots.zip",
+"34d9aed3/log.zip",
+        "34d9aed3/snapshots.zip"
     })
     void aFollowUpRunsAndARejectionExpires(String archive) throws IOException {
         unpack(archive);
@@ -282,7 +298,9 @@ class OldServicesTest {
         "d479194e/club-log.zip",
         "d479194e/club-snapshots.zip",
         "465c704d/club-log.zip",
-        "465c704d/club-snapshots.zip"
+        "465c704d/club-snapshots.zip",
+"34d9aed3/club-log.zip",
+        "34d9aed3/club-snapshots.zip"
     })
     void workFromWritesHappensOnceAndKeepsItsRandomValues(String archive) throws Exception {
         unpack(archive);
@@ -292,7 +310,8 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"d479194e/club-snapshots.zip", "465c704d/club-snapshots.zip"})
+    @CsvSource({"d479194e/club-snapshots.zip", "465c704d/club-snapshots.zip",
+"34d9aed3/club-snapshots.zip"})
     void aRetainedHistoryIsListedAndRewound(String archive) throws Exception {
         unpack(archive);
         try (ReleasedClub club = new ReleasedClub(root)) {
@@ -317,12 +336,36 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"465c704d/level8-log.zip", "465c704d/level8-snapshots.zip", "465c704d/level8-stopped.zip"})
+    @CsvSource({"465c704d/level8-log.zip", "465c704d/level8-snapshots.zip", "465c704d/level8-stopped.zip",
+"34d9aed3/level8-log.zip", "34d9aed3/level8-snapshots.zip", "34d9aed3/level8-stopped.zip"})
     void movedJobsSharedCausesAndInterruptedRunsAreKept(String archive) throws Exception {
         unpack(archive);
         try (ReleasedLevel8 data = new ReleasedLevel8(root, false)) {
             data.finish(facts);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"34d9aed3/level9-log.zip", "34d9aed3/level9-snapshots.zip", "34d9aed3/level9-stopped.zip"})
+    void loadsCountsAndFailureJobsAreKept(String archive) throws IOException {
+        unpack(archive);
+        try (ReleasedLevel9 data = new ReleasedLevel9(root)) {
+            data.finish();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"34d9aed3/format7-log.zip", "34d9aed3/format7-stopped.zip"})
+    void aGroupThatHasReturnedKeepsItsGenerationAndItsReceipts(String archive) throws IOException {
+        unpack(archive);
+        ReleasedFormat7.checkGroups(root);
+    }
+
+    @ParameterizedTest
+    @CsvSource("34d9aed3/kept-fields.zip")
+    void theFieldsThatARollbackHasKeptReturn(String archive) throws IOException {
+        unpack(archive);
+        ReleasedFormat7.checkKeptFields(root);
     }
 
     private void unpack(String archive) throws IOException {

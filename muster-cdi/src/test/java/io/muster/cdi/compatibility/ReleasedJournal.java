@@ -215,6 +215,7 @@ final class ReleasedJournal implements AutoCloseable {
     }
 
     void awaitActive() {
+        nodes().forEach(node -> node.awaitLeader(TIMEOUT));
         Await.until("all nodes run the active release", TIMEOUT, () -> nodes().stream()
                 .map(node -> node.administration().release(DEFAULT_GROUP).orElseThrow())
                 .allMatch(ReleasedJournal::isSettled));

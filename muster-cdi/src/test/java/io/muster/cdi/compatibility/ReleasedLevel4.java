@@ -106,7 +106,7 @@ final class ReleasedLevel4 {
                     .flatMap(each -> each.node().metrics().entrySet().stream())
                     .filter(metric -> metric.getKey().startsWith("muster_shard_level"))
                     .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Math::max));
-            return !levels.isEmpty() && Collections.min(levels.values()) >= Levels.ONE_BUDGET;
+            return !levels.isEmpty() && Collections.min(levels.values()) >= Levels.KEPT_RETENTIONS;
         });
     }
 

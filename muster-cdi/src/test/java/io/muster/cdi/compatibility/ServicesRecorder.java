@@ -106,8 +106,9 @@ public final class ServicesRecorder {
             Archives.pack(work.resolve(form), Path.of(arguments[0], form + ".zip"));
         }
         ReleasedClub.record(work.resolve("club"), Path.of(arguments[0]));
-        ReleasedBudget.record(work.resolve("budget"), Path.of(arguments[0]));
         ReleasedLevel8.record(work.resolve("level8"), Path.of(arguments[0]));
+        ReleasedLevel9.record(work.resolve("level9"), Path.of(arguments[0]));
+        ReleasedFormat7.record(work.resolve("format7"), Path.of(arguments[0]));
     }
 
     private static void recordAndHalt(Path work, String form) throws Exception {
@@ -183,7 +184,7 @@ public final class ServicesRecorder {
         recordWorkflows(node.workflows());
         level3.record(cluster);
         level4.record(node, facts);
-        facts.put("level", "8");
+        facts.put("level", "9");
         await("three calls block", () -> code.keys.size() == 3);
         facts.putAll(code.keys);
         facts.put("placement", cluster.placement());

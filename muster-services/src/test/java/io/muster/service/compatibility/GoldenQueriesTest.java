@@ -23,7 +23,8 @@ class GoldenQueriesTest {
     private static final Path FILES = Path.of("src/test/resources/queries");
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
+"34d9aed3"})
     void recordedQueriesAreServedAndKeepTheirValuesAndEncoding(String release) throws IOException {
         Map<String, TypeCodec<Object>> codecs = QueryRecorder.codecs();
         List<String> lines = Files.readAllLines(FILES.resolve(release + ".txt")).stream()
