@@ -267,17 +267,6 @@ class InheritedKeysTest {
     }
 
     @Test
-    void theRetiredSettingIsAcceptedOnlyWithItsStrictValue() {
-        Container.with(Map.of("muster.idempotency.second-write", "error"), Till.class)
-                .close();
-        String refusal = assertThrows(
-                        RuntimeException.class,
-                        () -> Container.with(Map.of("muster.idempotency.second-write", "warn"), Till.class))
-                .getMessage();
-        assertTrue(refusal.contains("MUSTER-1515") && refusal.contains("withoutKey()"), refusal);
-    }
-
-    @Test
     void aBlockThatWaitsForAWriteInAnotherThreadWarnsOnce() {
         try (Warnings warnings = new Warnings()) {
             CallOptions.key("waits").run(() -> till.paid("waits"));

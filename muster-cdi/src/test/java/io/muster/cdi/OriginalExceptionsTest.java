@@ -3,13 +3,11 @@ package io.muster.cdi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
@@ -56,20 +54,5 @@ class OriginalExceptionsTest {
                             .toCompletableFuture()
                             .join());
         }
-    }
-
-    @Test
-    void theRetiredKeyIsAcceptedOnlyForThatBehavior() {
-        try (Container container = Container.with(
-                Map.of("muster.exceptions", "original", "muster.checks.determinism", "error"), Dates.class)) {
-            assertThrows(
-                    DateTimeParseException.class,
-                    () -> container.get(Dates.class).set("x"));
-        }
-        String refusal = assertThrows(RuntimeException.class, () -> Container.with(
-                                Map.of("muster.exceptions", "wrapped"), Dates.class)
-                        .close())
-                .getMessage();
-        assertTrue(refusal.contains("MUSTER-1515 muster.exceptions: is retired"), refusal);
     }
 }

@@ -81,16 +81,11 @@ class StrictnessTest {
     }
 
     @Test
-    void theDefaultAndTheRetiredValuesRefuseWhatWarnLogs() {
+    void theDefaultRefusesWhatWarnLogs() {
         List<String> refused = heads("error", Codes.class);
         assertEquals(refused, heads("", Codes.class));
         assertEquals(
                 refused.stream().map(each -> each.replace("error", "warning")).toList(), heads("warn", Codes.class));
-        for (String retired : List.of("strict", "STRICT_2")) {
-            List<String> found = heads(retired, Codes.class);
-            assertEquals(refused, found.subList(0, found.size() - 1));
-            assertEquals("warning MUSTER-1515 muster.checks.determinism", found.getLast());
-        }
     }
 
     @ApplicationScoped

@@ -14,7 +14,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +34,8 @@ final class ImportVerb implements Callable<Integer> {
 
     private final Set<String> multimaps = new HashSet<>();
 
-    /** The ids of the imports that have broken off, or null if the node does not record them. */
-    private @Nullable List<String> unfinished;
+    /** The ids of the imports that have broken off. */
+    private List<String> unfinished = List.of();
 
     /** The id under which the node records that this import writes elements, or null. */
     private @Nullable String begins;
@@ -90,8 +89,8 @@ final class ImportVerb implements Callable<Integer> {
                     + (overwrite ? "Correct that by hand" : "Pass --overwrite")
                     + ", or delete those lines");
         }
-        String id = unfinished == null ? null : lines.elementsId();
-        resumes = id != null && Objects.requireNonNull(unfinished).contains(id) && !refill;
+        String id = lines.elementsId();
+        resumes = id != null && unfinished.contains(id) && !refill;
         if (resumes) {
             // A consumer may have begun during the first comparison, so the beginnings count as of the second.
             requireUnconsumed(planned, plan(lines));
@@ -121,10 +120,7 @@ final class ImportVerb implements Callable<Integer> {
             entries.values().forEach(entry -> repeated.add((Map<?, ?>) entry));
         });
         plannedBytes = 0;
-        // A node of the previous version does not tell which collections are multimaps.
-        if (unfinished != null) {
-            repeated.check(lines, multimaps);
-        }
+        repeated.check(lines, multimaps);
         if (!lines.isFramed() || lines.lacksEntries()) {
             checkShortened(lines, planned);
         }
@@ -213,24 +209,21 @@ final class ImportVerb implements Callable<Integer> {
                 entries.put(line, withMigration(entry));
             }
         });
-        // A node of the previous version reports neither sizes nor facts, and would refuse these parameters.
         Operation.Call call = plannedBytes > 0
                 ? request("planned", plannedBytes)
                 : begins == null ? request() : request("begins", begins);
         WriteRoutes.Imported result =
                 writes.sendPart(cli, call, WriteRoutes.Imported.class, number, Json.write(entries), onlyCompares);
         WriteRoutes.ImportFacts facts = result.facts();
-        if (facts != null) {
-            report.addChanges(facts.changes());
-            multimaps.addAll(facts.multimaps());
-            unfinished = facts.unfinished();
-        }
+        report.addChanges(facts.changes());
+        multimaps.addAll(facts.multimaps());
+        unfinished = facts.unfinished();
         Iterator<LineOutcome> outcomes = LineOutcome.parse(result.outcomes()).iterator();
         entries.values().forEach(entry -> report.add((Map<?, ?>) entry, outcomes.next()));
         if (result.failure() != null) {
             throw new IllegalStateException(result.failure());
         }
-        return Objects.requireNonNullElse(result.bytes(), 0L);
+        return result.bytes();
     }
 
     private Object withMigration(Object entry) {

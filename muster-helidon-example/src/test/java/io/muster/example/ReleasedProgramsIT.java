@@ -82,16 +82,7 @@ class ReleasedProgramsIT {
             "WorkflowBindingTest");
 
     /** The tests, as {@code Class#method}, that expect what has changed, each with its step in the changelog. */
-    private static final Map<String, String> CHANGED = Map.of(
-            "ManagementIT#aBackupUnderLoadRestoresIntoAFreshCluster",
-            "read the file of 'beans export' as JSON Lines",
-            "ShardBackupTest#noMessageBetweenShardsIsLostOrDoubled",
-            "run 'muster resume' after a restore");
-
-    /** The reviews that the changelog asks for, by the text before which they are pasted. */
-    private static final Map<String, String> REVIEWS = Map.of(
-            "@ApplyBatch\n", "MUSTER-1606",
-            "void aGetterReturnsACopy(", "MUSTER-1134");
+    private static final Map<String, String> CHANGED = Map.of();
 
     /** This test was written for SmallRye Config, and does not deploy with the Helidon Config of this module. */
     private static final String NEEDS_SMALLRYE =
@@ -140,20 +131,7 @@ class ReleasedProgramsIT {
             tests.addAll(ReleasedProgram.filesIn(sources));
         }
         tests.removeIf(file -> !API_TESTS.contains(file.getFileName().toString().replace(".java", "")));
-        for (Path test : tests) {
-            Files.writeString(test, reviewed(Files.readString(test)));
-        }
         ReleasedProgram.test(root, tests, roots, leftOut());
-    }
-
-    private static String reviewed(String source) {
-        String edited = source.replace("(\"reaches the check", "(\"MUSTER-1675: reaches the check");
-        for (Map.Entry<String, String> review : REVIEWS.entrySet()) {
-            edited = edited.replace(
-                    review.getKey(),
-                    "@io.muster.cdi.DeterminismReviewed(\"" + review.getValue() + ": why\") " + review.getKey());
-        }
-        return edited;
     }
 
     private static List<String> leftOut() {

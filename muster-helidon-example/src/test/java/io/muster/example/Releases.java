@@ -5,11 +5,11 @@ import java.util.List;
 /** The released commits. The system property {@code muster.test.releases=N} limits the tests to the newest N. */
 final class Releases {
     /** The newest release. Only its nodes roll beside this build, and only its programs must still work. */
-    static final String PREVIOUS = "465c704d";
+    static final String PREVIOUS = "34d9aed3";
 
     /** All releases, the newest first. This build opens the data of each. */
     static final List<String> ALL =
-            List.of(PREVIOUS, "d479194e", "6b11f25f", "775dac3b", "4539715e", "674c547d", "f885d297", "2c77144");
+            List.of(PREVIOUS, "465c704d", "d479194e", "6b11f25f", "775dac3b", "4539715e", "674c547d", "f885d297", "2c77144");
 
     private Releases() {}
 

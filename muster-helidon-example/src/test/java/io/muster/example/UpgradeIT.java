@@ -38,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades three processes from the previous release to this build, one at a time, under orders, deposits and locks.
- * Two of them are rolled back on the way. A client of that release and one of this build take their share of the calls.
+ * Two of them are rolled back on the way, and upgraded again while the third is down. A client of that release and one
+ * of this build take their share of the calls.
  */
 @Tag("deep")
 class UpgradeIT {
@@ -89,6 +90,9 @@ class UpgradeIT {
                 awaitProgress();
                 roll(CURRENT, "n1", "n2");
                 roll(released, "n2", "n1");
+                assertTrue(cluster.node("n3").stop(TIMEOUT));
+                // After these restarts, no node of the previous release has heard the format number of n3.
+                roll(released, "n1", "n2");
                 roll(CURRENT, "n1", "n2", "n3");
                 loading = false;
                 loads.forEach(load -> load.end().join());
@@ -126,8 +130,7 @@ class UpgradeIT {
                 for (int upgraded = 1; upgraded <= ids.size(); upgraded++) {
                     roll(till.jar("new" + upgraded, main), ids.get(upgraded - 1));
                     repeat(targets, 6 + 6 * upgraded, "direct", "nested");
-                    // An old node sends the call of a service without its key.
-                    repeat(targets.subList(0, upgraded), upgraded, "points");
+                    repeat(targets, upgraded, "points");
                 }
             } catch (AssertionError | RuntimeException e) {
                 throw cluster.failure(e);
@@ -210,16 +213,49 @@ class UpgradeIT {
     }
 
     @Test
+    void anOlderClientIsRefusedAndLosesNothing() throws Exception {
+        for (String id : List.of("n1", "n2", "n3")) {
+            install(id, CURRENT);
+        }
+        install("web", ReleasedExample.jar(Releases.ALL.get(1)));
+        try (TestSink sink = new TestSink();
+                ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command(sink));
+                ProcessCluster clients = startClient("old", directory.resolve("web.jar"), started)) {
+            cluster = started;
+            targets = cluster.nodes();
+            NodeProcess client = clients.nodes().getFirst();
+            try {
+                cluster.awaitReady();
+                count(cluster.node("n1"), "c", 0);
+                Await.until("the client reports the refusal", TIMEOUT, () -> client.printed()
+                        .contains("upgrade this client to " + Releases.PREVIOUS));
+                assertFalse(client.ready());
+                Answer refused = client.http().post("/counters/c/add?delta=1", "text/plain", "", RequestKeys.of("c1"));
+                assertTrue(UNANSWERED.contains(refused.code()), refused::toString);
+                assertEquals("1", call(200, any -> any.get("/counters/c")).field("value"));
+
+                assertTrue(client.stop(TIMEOUT));
+                install("web", ReleasedExample.jar(Releases.PREVIOUS));
+                client.start();
+                clients.awaitReady();
+                count(client, "c", 1);
+            } catch (AssertionError | RuntimeException e) {
+                throw cluster.failure(clients.failure(e));
+            }
+        }
+    }
+
+    @Test
     void aPlainClusterGetsASecretWithItsUpgradeAndKeepsServing() throws Exception {
         // A spelling of 127.0.0.1 that counts as remote.
-        String plain = "-Dmuster.node.host=::ffff:127.0.0.1";
-        String secured = plain + " -Dmuster.auth.secret-file="
+        String remote = "-Dmuster.node.host=::ffff:127.0.0.1";
+        String secured = remote + " -Dmuster.auth.secret-file="
                 + Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(4));
         Path released = ReleasedExample.jar(Releases.PREVIOUS);
         List<String> ids = List.of("n1", "n2", "n3");
         for (String id : ids) {
             install(id, released);
-            Files.writeString(directory.resolve(id + ".options"), plain);
+            Files.writeString(directory.resolve(id + ".options"), remote + " -Dmuster.tls.mode=off");
         }
         List<String> command = ProcessCluster.javaJar(
                 directory.resolve("{id}.jar"),
@@ -233,11 +269,6 @@ class UpgradeIT {
             try {
                 cluster.awaitReady();
                 Load deposits = start(callers, this::deposit);
-                // The operator forgets the secret, and then does what the message says.
-                restart("n1", CURRENT);
-                Await.until("n1 refuses to start", TIMEOUT, () -> !cluster.node("n1")
-                        .alive());
-                assertTrue(cluster.node("n1").printed().contains("MUSTER-1520"));
                 awaitProgress();
                 for (String options : List.of(secured + " -Dmuster.tls.mode=optional", secured)) {
                     for (String id : ids) {

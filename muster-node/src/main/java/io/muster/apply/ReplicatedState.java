@@ -580,14 +580,6 @@ public final class ReplicatedState {
         return GroupSecret.allowsAllValues(secret.bytes());
     }
 
-    /**
-     * Returns whether an entry with the mark of {@link Envelope#markKeepingEvents} has been applied, so that all
-     * members support it. Any thread may call this method.
-     */
-    public boolean keepsEvents() {
-        return keepsEvents;
-    }
-
     /** Returns the number of open client sessions. */
     public int openSessions() {
         return sessions.size();

@@ -3,7 +3,6 @@ package io.muster.codec;
 import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.OrderPolicy;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.SpareBuffers;
@@ -388,7 +387,7 @@ public final class TypeCodec<T> {
             return () -> (T) (form == null ? shared.get() : form.unpack().apply(shared.get()));
         }
         try {
-            byte[] bytes = encodeWithOrders(value);
+            byte[] bytes = encodeCopy(value);
             return () -> endCopy(bytes);
         } catch (NotEncodableException e) {
             throw form == null ? e : FailureCodec.ofResult(e, false);
@@ -408,23 +407,8 @@ public final class TypeCodec<T> {
         }
     }
 
-    /**
-     * Encodes a value as {@link #copy} does, with the order of its sorted collections. A client of any version
-     * may decode it, so shared objects are repeated as long as they fit {@link Packer#BYTES_MAX}.
-     */
-    @SuppressWarnings("try") // it acts through the current thread
+    /** Encodes a value as {@link #copy} does, with the order of its sorted collections. */
     public byte[] encodeCopy(@Nullable T value) {
-        if (nested) {
-            try (OlderReaders unused = new OlderReaders()) {
-                return encodeWithOrders(value);
-            } catch (NotEncodableException tooLarge) {
-                // Any other failure recurs below.
-            }
-        }
-        return encodeWithOrders(value);
-    }
-
-    private byte[] encodeWithOrders(@Nullable T value) {
         Packer out = new Packer();
         out.sortOrders(OrderPolicy.KEEP);
         write(out, value);

@@ -16,7 +16,6 @@ public final class ConfigCodes {
     public static final String CUSTOM_STORAGE = "MUSTER-1512";
     public static final String MISSING_MODULE = "MUSTER-1513";
     public static final String FINAL_FIELDS = "MUSTER-1514";
-    public static final String RETIRED = "MUSTER-1515";
     public static final String PORT_CLOSED = "MUSTER-1520";
     public static final String NAME_NEEDED = "MUSTER-1521";
 

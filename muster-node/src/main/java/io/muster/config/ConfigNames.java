@@ -89,7 +89,6 @@ final class ConfigNames {
         for (String name : new TreeSet<>(names)) {
             String bare = PROFILE.matcher(name).replaceFirst("");
             if (KeyCatalog.known(bare)
-                    || RetiredSettings.contains(bare)
                     || KeyCatalog.listOf(bare).isPresent()
                     || isKubernetesVariable(name)
                     || COMMAND_LINE.contains(name)

@@ -63,7 +63,6 @@ public final class ConfigReader {
 
     private MusterConfig.Reading read() {
         new ConfigNames(values).check(names);
-        RetiredSettings.check(values);
         Preset preset = Preset.valueOf(values.choice(ClusterKeys.PRESET).toUpperCase(Locale.ROOT));
         values.preset(preset);
         MusterConfig.Peers peers = peers();

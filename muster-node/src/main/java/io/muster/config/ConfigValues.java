@@ -202,19 +202,11 @@ public final class ConfigValues {
         if (word != null) {
             return word;
         }
-        if (RetiredValues.contains(key.name(), value)) {
-            warning(
-                    ConfigCodes.RETIRED,
-                    key.name(),
-                    "'" + ConfigText.shown(value)
-                            + "' is retired, because the default now includes it. Remove the key");
-        } else {
-            error(
-                    ConfigCodes.BAD_VALUE,
-                    key,
-                    "'" + ConfigText.shown(value) + "' is not one of "
-                            + String.join(", ", key.definition().choices()));
-        }
+        error(
+                ConfigCodes.BAD_VALUE,
+                key,
+                "'" + ConfigText.shown(value) + "' is not one of "
+                        + String.join(", ", key.definition().choices()));
         return key.definition().unset().under(preset);
     }
 

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between JSON text and records, maps, collections and scalars. */
@@ -91,16 +89,6 @@ public final class Json {
             return null;
         } else if (raw.isRecord()) {
             RecordComponent[] components = raw.getRecordComponents();
-            // An older node lacks the components that were added since, and the record has kept its constructor.
-            int sent = ((Map<?, ?>) value).size();
-            if (sent < components.length
-                    && Stream.of(components)
-                            .limit(sent)
-                            .map(RecordComponent::getName)
-                            .allMatch(((Map<?, ?>) value)::containsKey)
-                    && Stream.of(raw.getConstructors()).anyMatch(each -> each.getParameterCount() == sent)) {
-                components = Arrays.copyOf(components, sent);
-            }
             @Nullable Object[] values = new Object[components.length];
             Class<?>[] types = new Class<?>[components.length];
             for (int i = 0; i < values.length; i++) {

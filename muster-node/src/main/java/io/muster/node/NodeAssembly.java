@@ -363,8 +363,7 @@ public final class NodeAssembly {
                 MovedState build = new MovedState(config, storage, outlines, handlers, ids);
                 peerAdmission.comparePlaces(build.places(), build::checkAgainst);
             }
-            peerAdmission.peerRegistry().serveRecords(requests);
-            CopyPause pause = metrics.telemetry().copyPause();
+                CopyPause pause = metrics.telemetry().copyPause();
             pause.identify(RestoredCluster.resumeCode(storage.cluster()), config.get(StorageKeys.RESTORE_RESUME));
             peerAdmission.peerRegistry().share(pause);
             host.use(peerAdmission.clockGuard().clock());

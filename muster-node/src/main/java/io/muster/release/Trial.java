@@ -78,11 +78,6 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
         return losses.stream().noneMatch(Losses::isOfMigration);
     }
 
-    /** Returns whether one of some results of {@link #problem} has promised to keep its fields. */
-    public static boolean promiseToKeep(List<String> problems) {
-        return problems.stream().anyMatch(problem -> problem.contains(KEPT));
-    }
-
     /** Returns the fields that a result of {@link #problem} names, such as {@code Order.region}. */
     public static List<String> fieldsIn(String problem) {
         int start = problem.indexOf(LOSS);

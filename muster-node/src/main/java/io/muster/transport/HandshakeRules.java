@@ -28,9 +28,11 @@ final class HandshakeRules {
         }
         if (refusal == null && ClientIds.isClient(theirs.nodeId())) {
             boolean asMember = theirs.lane() == Hello.CONTROL || !theirs.info().equals(HandshakeInfo.NONE);
-            return asMember ? new Refusal(DisconnectReason.BAD_HELLO, "a client cannot act as a member") : null;
+            return asMember
+                    ? new Refusal(DisconnectReason.BAD_HELLO, "a client cannot act as a member")
+                    : tooOld(me, theirs);
         }
-        // A node of the previous release announces no number until it has opened its data. It only probes until then.
+        // A node without data learns of this cluster in any version, so that it forms no second one.
         if (refusal == null && (theirs.lane() != Hello.PROBE || theirs.info().directoryId() != 0)) {
             refusal = tooOld(me, theirs);
         }
@@ -60,14 +62,16 @@ final class HandshakeRules {
     }
 
     private static @Nullable Refusal tooOld(LocalNode me, Hello theirs) {
-        return theirs.format() >= FormatNumber.PREVIOUS
-                ? null
-                : new Refusal(
-                        DisconnectReason.NO_COMMON_VERSION,
-                        "'" + theirs.nodeId() + "' runs a version of Muster that is too old for '" + me.nodeId()
-                                + "' (format " + theirs.format() + ", needed " + FormatNumber.PREVIOUS + "): first run "
-                                + FormatNumber.PREVIOUS_VERSION
-                                + " on all members, or stop all and upgrade them together");
+        if (theirs.format() >= FormatNumber.PREVIOUS) {
+            return null;
+        }
+        String remedy = ClientIds.isClient(theirs.nodeId())
+                ? "upgrade this client to " + FormatNumber.PREVIOUS_VERSION + " or newer"
+                : "first run " + FormatNumber.PREVIOUS_VERSION + " on all members, or stop all and upgrade them together";
+        return new Refusal(
+                DisconnectReason.NO_COMMON_VERSION,
+                "'" + theirs.nodeId() + "' runs a version of Muster that is too old for '" + me.nodeId() + "': "
+                        + remedy);
     }
 
     private static Refusal wrongNode(String expected, String found) {

@@ -27,9 +27,7 @@ import java.util.Set;
  *     that has met one can tell whether the data is still the same
  * @param commands the numbers of the commands that its build can apply (see
  *     {@link io.muster.spi.CommandHandler#commands}); empty if not reported, as in the response to a probe
- * @param requests tells the previous release that it accepts {@link DirectCall.Request}
  * @param clockMillis its time of day, or 0 if it does not accept {@link DirectCall.Clock}
- * @param level tells the previous release its {@link FormatNumber}; 0 if not reported
  * @param traits what it knows of its cluster's origin
  * @param groupTerms terms by group id. In the response to a probe, those of its groups that have begun again or were
  *     recovered; otherwise those of the stored groups that its build lacks
@@ -50,9 +48,7 @@ public record HandshakeInfo(
         List<String> labels,
         List<Long> incarnations,
         Set<Integer> commands,
-        boolean requests,
         long clockMillis,
-        int level,
         ClusterTraits traits,
         Map<Integer, Long> groupTerms,
         Map<Integer, Long> places) {
@@ -165,8 +161,6 @@ public record HandshakeInfo(
             List.of(),
             List.of(),
             Set.of(),
-            false,
-            0,
             0);
 
     /** Copies the lists and validates the values, which may come from an untrusted peer. */
@@ -211,9 +205,7 @@ public record HandshakeInfo(
             List<String> labels,
             List<Long> incarnations,
             Set<Integer> commands,
-            boolean requests,
-            long clockMillis,
-            int level) {
+            long clockMillis) {
         this(
                 directoryId,
                 starts,
@@ -229,9 +221,7 @@ public record HandshakeInfo(
                 labels,
                 incarnations,
                 commands,
-                requests,
                 clockMillis,
-                level,
                 ClusterTraits.NONE,
                 Map.of(),
                 Map.of());

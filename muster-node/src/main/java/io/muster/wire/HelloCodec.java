@@ -92,9 +92,7 @@ public final class HelloCodec {
         return (info.membershipVersion() > 0 ? 1 : 0)
                 + (info.voters() > 0 ? 1 : 0)
                 + (info.witness() ? 1 : 0)
-                + (info.requests() ? 1 : 0)
                 + (info.clockMillis() > 0 ? 1 : 0)
-                + (info.level() != 0 ? 1 : 0)
                 + (info.traits().bits() != 0 ? 1 : 0)
                 + (info.peerDirectoryId() != 0 ? 1 : 0)
                 + (info.groupTerms().isEmpty() ? 0 : 1)
@@ -140,14 +138,8 @@ public final class HelloCodec {
             packer.string("commands");
             packer.binary(numbers.array());
         }
-        if (info.requests()) {
-            put(packer, "requests", 1);
-        }
         if (info.clockMillis() > 0) {
             put(packer, "clock", info.clockMillis());
-        }
-        if (info.level() != 0) {
-            put(packer, "level", info.level());
         }
         if (info.traits().bits() != 0) {
             put(packer, "traits", info.traits().bits());
@@ -233,11 +225,9 @@ public final class HelloCodec {
                         "voters",
                         "witness",
                         "yours",
-                        "requests",
                         "clock",
                         "traits",
-                        "format",
-                        "level" -> fields.put(key, in.integer());
+                        "format" -> fields.put(key, in.integer());
                 case "members", "labels" -> fields.put(key, list(in, in::string));
                 case "lives" -> fields.put(key, list(in, in::integer));
                 case "name", "node", "to", "at" -> fields.put(key, in.string());
@@ -300,9 +290,7 @@ public final class HelloCodec {
                 (long) fields.getOrDefault("beat", 0L),
                 (long) fields.getOrDefault("election", 0L),
                 (long) fields.getOrDefault("schema", 0L),
-                // The previous release announces its number as the level, and only as a member that has opened its
-                // data.
-                count(fields, fields.containsKey("format") ? "format" : "level"),
+                count(fields, "format"),
                 info(fields));
     }
 
@@ -323,9 +311,7 @@ public final class HelloCodec {
                 (List<String>) fields.getOrDefault("labels", List.of()),
                 (List<Long>) fields.getOrDefault("lives", List.of()),
                 (Set<Integer>) fields.getOrDefault("commands", Set.of()),
-                (long) fields.getOrDefault("requests", 0L) != 0,
                 (long) fields.getOrDefault("clock", 0L),
-                count(fields, "level"),
                 ClusterTraits.of((long) fields.getOrDefault("traits", 0L)),
                 (Map<Integer, Long>) fields.getOrDefault("terms", Map.of()),
                 (Map<Integer, Long>) fields.getOrDefault("places", Map.of()));

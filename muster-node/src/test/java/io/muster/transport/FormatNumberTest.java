@@ -18,32 +18,16 @@ import org.junit.jupiter.api.Test;
 class FormatNumberTest {
     private static final LocalNode ME = new LocalNode("n1", LoopbackTransports.CLUSTER, "test", 1, 0);
 
-    /** Returns what a node receives from a release, which announces a level instead of a format number. */
-    private static Hello released(int lane, long directoryId, int level) {
+    /** Returns what a node receives from a member with a format number, which is 0 if it announces none. */
+    private static Hello released(int lane, long directoryId, int format) {
         List<String> none = List.of();
         HandshakeInfo.Admission nothing = HandshakeInfo.Admission.NOTHING;
         return received(RawClient.greeting("n2")
                 .lane(lane)
-                .format(0)
+                .format(format)
                 .hello()
                 .with(new HandshakeInfo(
-                        directoryId,
-                        1,
-                        "",
-                        1,
-                        nothing,
-                        0,
-                        false,
-                        none,
-                        0,
-                        false,
-                        0,
-                        none,
-                        List.of(),
-                        Set.of(),
-                        true,
-                        0,
-                        level)));
+                        directoryId, 1, "", 1, nothing, 0, false, none, 0, false, 0, none, List.of(), Set.of(), 0)));
     }
 
     private static Hello received(Hello sent) {
@@ -64,8 +48,8 @@ class FormatNumberTest {
 
     @Test
     void anOlderMemberIsRefusedInBothDirectionsAndToldWhatToRun() {
-        for (int level : new int[] {0, FormatNumber.PREVIOUS - 1}) {
-            Hello older = released(Hello.CONTROL, 9, level);
+        for (int format : new int[] {0, FormatNumber.PREVIOUS - 1}) {
+            Hello older = released(Hello.CONTROL, 9, format);
             for (HandshakeRules.Refusal refusal : List.of(HandshakeRules.accept(ME, older), answer(older))) {
                 assertEquals(DisconnectReason.NO_COMMON_VERSION, refusal.reason());
                 assertTrue(refusal.text().contains("first run " + FormatNumber.PREVIOUS_VERSION), refusal.text());
@@ -83,17 +67,29 @@ class FormatNumberTest {
     }
 
     @Test
-    void aNodeOfThePreviousReleaseMayProbeBeforeItHasOpenedItsData() {
+    void anOlderNodeWithoutDataLearnsOfTheCluster() {
         assertNull(HandshakeRules.accept(ME, released(Hello.PROBE, 0, 0)));
     }
 
     @Test
-    void aClientNeedsNoNumberAndAnnouncesOneWithoutActingAsAMember() {
+    void aClientAnnouncesItsNumberWithoutActingAsAMember() {
         Greeting client = RawClient.greeting("web~0123456789abcdef").lane(Hello.BULK);
         Hello current = received(client.hello());
         assertEquals(FormatNumber.CURRENT, current.format());
         assertEquals(HandshakeInfo.NONE, current.info());
         assertNull(HandshakeRules.accept(ME, current));
-        assertNull(HandshakeRules.accept(ME, received(client.format(0).hello())));
+        assertNull(HandshakeRules.accept(
+                ME, received(client.format(FormatNumber.PREVIOUS).hello())));
+    }
+
+    @Test
+    void anOlderClientIsRefusedAndToldWhatToRun() {
+        for (int lane : new int[] {Hello.BULK, Hello.PROBE}) {
+            Greeting client = RawClient.greeting("web~0123456789abcdef").lane(lane);
+            HandshakeRules.Refusal refusal =
+                    HandshakeRules.accept(ME, received(client.format(0).hello()));
+            assertEquals(DisconnectReason.NO_COMMON_VERSION, refusal.reason());
+            assertTrue(refusal.text().contains("client to " + FormatNumber.PREVIOUS_VERSION), refusal.text());
+        }
     }
 }

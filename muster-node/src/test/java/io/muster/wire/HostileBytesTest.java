@@ -120,8 +120,6 @@ class HostileBytesTest {
                 Collections.nCopies(64, "12345678"),
                 Collections.nCopies(31, Long.MIN_VALUE),
                 IntStream.range(0, HandshakeInfo.COMMANDS_MAX).boxed().collect(Collectors.toSet()),
-                false,
-                0,
                 0);
         Hello hello = greeting.hello().with(info);
         assertEquals(hello, HelloCodec.decode(HelloCodec.encode(hello, FrameKind.HELLO)));

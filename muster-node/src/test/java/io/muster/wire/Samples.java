@@ -159,13 +159,13 @@ public final class Samples {
                 hello(
                         FrameKind.HELLO,
                         new HandshakeInfo(
-                                -5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any, false, 0, 0)));
+                                -5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any, 0)));
         all.put(
                 "hello-named",
                 hello(
                         FrameKind.HELLO,
                         new HandshakeInfo(
-                                9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any, false, 0, 0)));
+                                9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any, 0)));
         all.put(
                 "hello-voter",
                 hello(
@@ -185,8 +185,6 @@ public final class Samples {
                                 no,
                                 first,
                                 any,
-                                false,
-                                0,
                                 0)));
         all.putAll(hellosOfLaterVersions());
         return all;
@@ -199,7 +197,7 @@ public final class Samples {
         all.put("hello-again", hello(0, List.of(), List.of(-3L, 1L << 40, 5L), Set.of()));
         all.put("hello-commands", hello(0, List.of(), List.of(), Set.of(-1, 1 << 30, 7)));
         all.put(
-                "hello-direct",
+                "hello-clock",
                 hello(
                         FrameKind.HELLO,
                         new HandshakeInfo(
@@ -217,9 +215,7 @@ public final class Samples {
                                 List.of(),
                                 List.of(),
                                 Set.of(),
-                                true,
-                                1_800_000_000_000L,
-                                0)));
+                                1_800_000_000_000L)));
         return all;
     }
 
@@ -243,8 +239,6 @@ public final class Samples {
                         labels,
                         incarnations,
                         commands,
-                        false,
-                        0,
                         0));
     }
 

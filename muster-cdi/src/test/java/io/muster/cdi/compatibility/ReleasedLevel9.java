@@ -92,7 +92,7 @@ final class ReleasedLevel9 implements AutoCloseable {
     void finish() {
         assertEquals(Map.of("brief", "brief", "kept", "kept"), Map.copyOf(cache()));
         assertEquals(43, counts().increment("hits", 1, HOUR.multipliedBy(9)));
-        String failure = cluster.first().workflows().execution("deliver", "early").describe().failure();
+        String failure = deliver().handle("early").describe().failure();
         assertTrue(failure.contains("early has answered 503"), failure);
 
         ShiftedClock.set(ServicesRecorder.START.plus(Duration.ofHours(2)));

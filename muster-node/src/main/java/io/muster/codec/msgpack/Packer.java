@@ -426,7 +426,7 @@ public final class Packer {
         }
         long length = encoded == null ? Utf8.length(value) : encoded.length;
         if (length < 0) {
-            OlderReaders.check(new NotEncodableException(
+            OldLimits.check(new NotEncodableException(
                     "", "a string with a lone surrogate at index " + ~length, "Send only well-formed strings"));
             markedText(value);
             return;
@@ -445,7 +445,7 @@ public final class Packer {
         }
     }
 
-    /** Writes a string in the form that older nodes reject. Call {@link OlderReaders#check} first. */
+    /** Writes a string in the form that the old limits exclude. Call {@link OldLimits#check} first. */
     public void markedText(String value) {
         int bytes = beginString(MarkedText.length(value));
         MarkedText.encode(value, buffer, size);
@@ -562,8 +562,8 @@ public final class Packer {
         if (shallow || !(writesState() || sortOrders == OrderPolicy.KEEP)) {
             throw tooDeep(DEPTH_MAX);
         }
-        if (OlderReaders.limitValues()) {
-            OlderReaders.check(tooDeep(DEPTH_MAX));
+        if (OldLimits.apply()) {
+            throw tooDeep(DEPTH_MAX);
         }
         if (depth > STATE_DEPTH_MAX) {
             throw tooDeep(STATE_DEPTH_MAX);
@@ -592,7 +592,7 @@ public final class Packer {
         if (sink == null) {
             throw tooLong(BYTES_MAX);
         }
-        OlderReaders.check(tooLong(BYTES_MAX));
+        OldLimits.check(tooLong(BYTES_MAX));
         if (bytes > STREAMED_BYTES_MAX) {
             throw tooLong(STREAMED_BYTES_MAX);
         }

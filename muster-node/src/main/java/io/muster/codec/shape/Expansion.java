@@ -1,6 +1,5 @@
 package io.muster.codec.shape;
 
-import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import java.util.Collections;
 import java.util.HashMap;
@@ -50,8 +49,7 @@ final class Expansion implements Tracker {
     boolean isExcessive() {
         double factor = mode == Mode.LOGGED ? LOGGED_FACTOR : 1;
         return expanded > RATIO * distinct
-                && expanded > Math.clamp(distinct * distinct, factor * SQUARE_MIN, factor * SQUARE_MAX)
-                && (mode == Mode.LOGGED || !OlderReaders.mayLoad(expanded));
+                && expanded > Math.clamp(distinct * distinct, factor * SQUARE_MIN, factor * SQUARE_MAX);
     }
 
     boolean isRepeated(Object value) {

@@ -2,7 +2,7 @@ package io.muster.codec.shape;
 
 import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
+import io.muster.codec.msgpack.OldLimits;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Containers;
@@ -65,7 +65,7 @@ public final class Graphs {
                         .size();
                 shared = new SharedValues(repeats::isRepeated);
             } catch (NotEncodableException e) {
-                if (!e.isTooDeep() || OlderReaders.limitValues()) {
+                if (!e.isTooDeep() || OldLimits.apply()) {
                     throw e;
                 }
                 nodes = nodesBesideChains(outer.named(), shape, value, initial);

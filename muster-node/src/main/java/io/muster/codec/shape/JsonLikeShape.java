@@ -4,7 +4,7 @@ import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.Format;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
+import io.muster.codec.msgpack.OldLimits;
 import io.muster.codec.msgpack.OrderPolicy;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
@@ -116,7 +116,7 @@ public final class JsonLikeShape implements Shape<Object> {
                 && ofState
                 && value instanceof Map<?, ?> map
                 && map.keySet().stream().allMatch(key -> key == null || key instanceof String)
-                && !OlderReaders.limitValues()) {
+                && !OldLimits.apply()) {
             return (Shape<Object>) (Shape<?>) maps;
         }
         if (shape == null) {

@@ -2,7 +2,7 @@ package io.muster.codec.shape;
 
 import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
+import io.muster.codec.msgpack.OldLimits;
 import io.muster.codec.msgpack.OrderPolicy;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.RejectedValueException;
@@ -148,7 +148,7 @@ public record JsonShape(Type type, JsonBinding binding, JsonBinding unlimited, J
 
     @Override
     public void write(Packer out, Object value) {
-        boolean ofState = !out.sorts() && !OlderReaders.limitValues();
+        boolean ofState = !out.sorts() && !OldLimits.apply();
         boolean anyDepth = ofState
                 && (out.writesState() || out.sortOrders() == OrderPolicy.KEEP)
                 && !ReplayScope.needsShallowJson();

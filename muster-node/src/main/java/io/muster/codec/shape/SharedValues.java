@@ -2,7 +2,7 @@ package io.muster.codec.shape;
 
 import io.muster.codec.msgpack.Format;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
+import io.muster.codec.msgpack.OldLimits;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import java.util.HashMap;
@@ -72,7 +72,7 @@ public final class SharedValues {
             Expansion repeats = new Expansion(Expansion.Mode.SHARED);
             // The real run reports any other failure.
             NotEncodableException failure = failure(repeats, content, true);
-            boolean chained = failure != null && failure.isTooDeep() && !undoes && !OlderReaders.limitValues();
+            boolean chained = failure != null && failure.isTooDeep() && !undoes && !OldLimits.apply();
             out.extend(new Extensions(null, null, null, chained ? ofChains() : new SharedValues(repeats::isRepeated)));
         }
         content.accept(out);

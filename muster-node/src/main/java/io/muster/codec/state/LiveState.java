@@ -3,7 +3,7 @@ package io.muster.codec.state;
 import io.muster.codec.StateFindings;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
+import io.muster.codec.msgpack.OldLimits;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.shape.KeptMembers;
@@ -238,7 +238,7 @@ public final class LiveState {
         // A rollback must fail alike on all replicas, whatever their snapshots have found.
         Tracker tracker = Tracker.of(out);
         boolean undoes = tracker != null && tracker.undoes();
-        boolean graph = deep.get(field) && !undoes && !OlderReaders.limitValues();
+        boolean graph = deep.get(field) && !undoes && !OldLimits.apply();
         fields.get(field).write(out, instance, initial[field], graph);
     }
 

@@ -2,7 +2,7 @@ package io.muster.codec.type;
 
 import io.muster.LargeMap;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
+import io.muster.codec.msgpack.OldLimits;
 import io.muster.codec.msgpack.Packer;
 import java.util.AbstractMap;
 import java.util.ArrayDeque;
@@ -266,6 +266,6 @@ public final class Containers {
         if (!out.writesState() || !(COLLECTIONS.containsKey(container) || MAPS.containsKey(container))) {
             throw refusal;
         }
-        OlderReaders.check(refusal);
+        OldLimits.check(refusal);
     }
 }

@@ -1,7 +1,7 @@
 package io.muster.codec.type;
 
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
+import io.muster.codec.msgpack.OldLimits;
 import io.muster.codec.msgpack.Packer;
 import io.muster.json.JsonText;
 import java.util.Comparator;
@@ -39,7 +39,7 @@ public final class Locales {
         return text.startsWith("[");
     }
 
-    /** Writes the text of a locale. Its parts get a form that older nodes reject, as they would take it for a tag. */
+    /** Writes the text of a locale. Its parts get a form of their own, so that no reader takes them for a tag. */
     public static void write(Packer out, Locale locale) {
         String text = text(locale);
         if (!hasParts(text)) {
@@ -48,7 +48,7 @@ public final class Locales {
         }
         NotEncodableException refusal = new NotEncodableException(
                 "", "a Locale that no language tag expresses", "Create it with Locale.forLanguageTag");
-        OlderReaders.check(refusal);
+        OldLimits.check(refusal);
         if (!parse(text).equals(locale)) {
             throw refusal;
         }

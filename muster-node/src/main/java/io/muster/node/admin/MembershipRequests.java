@@ -88,7 +88,7 @@ public final class MembershipRequests {
 
     /**
      * Returns the cluster's {@linkplain MemberInfo#backupId backup id}, and draws it at the first call. Returns 0 if
-     * the leader does not store one in time, or while a member may run an older version.
+     * the leader does not store one in time.
      */
     long backupId() {
         List<LocalGroup> groups = parts.table().commonGroups();

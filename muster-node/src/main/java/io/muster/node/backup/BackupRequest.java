@@ -13,12 +13,6 @@ public record BackupRequest(byte operation, long attempt, int group, long number
     public static final String TOPIC = "muster.backup";
 
     /**
-     * The request topic that nodes without {@link #TOPIC} use to fetch a snapshot for a backup. They send only
-     * the operations {@link #OPEN}, {@link #READ} and {@link #CLOSE}.
-     */
-    static final String OLD_TOPIC = "muster.placement.snapshot";
-
-    /**
      * The operation code that asks a node to take a snapshot of a shard and reply with its index, term and size. The
      * request's {@code number} field is the timeout in milliseconds.
      */

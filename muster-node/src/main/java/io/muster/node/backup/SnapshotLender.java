@@ -63,7 +63,6 @@ public final class SnapshotLender {
 
     public void serve(Requests requests) {
         requests.serve(BackupRequest.TOPIC, this::receive);
-        requests.serve(BackupRequest.OLD_TOPIC, this::receive);
     }
 
     private CompletableFuture<byte[]> receive(byte[] body) {

@@ -50,8 +50,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
     public HandshakeInfo info(long peer, @Nullable Hello theirs) {
         int voters = bootstraps() ? known : 0;
         return new HandshakeInfo(
-                0, 0, "", 1, admission, 0, false, List.of(), voters, false, 0, labels, List.of(), Set.of(), false, 0,
-                0);
+                0, 0, "", 1, admission, 0, false, List.of(), voters, false, 0, labels, List.of(), Set.of(), 0);
     }
 
     boolean bootstraps() {

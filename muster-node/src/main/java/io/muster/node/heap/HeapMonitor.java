@@ -203,7 +203,7 @@ public final class HeapMonitor {
         if (measured || now - sentAt >= (pressed ? PRESSED_NANOS : CALM_NANOS)) {
             sentAt = now;
             for (String peer : topology.peers()) {
-                // A witness and the previous release have no handler, and so never count.
+                // A witness has no handler, and so never counts.
                 var unused = requests.send(peer, TOPIC, answer, Duration.ofNanos(CALM_NANOS))
                         .thenAccept(this::receive);
             }

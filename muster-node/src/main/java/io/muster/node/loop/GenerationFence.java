@@ -6,10 +6,8 @@ import io.muster.node.storage.Generation;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Message;
 import io.muster.raft.Status;
-import io.muster.wire.FormatNumber;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -27,15 +25,12 @@ public final class GenerationFence {
     private final String group;
     private final long patienceNanos;
     private final Supplier<Status> status;
-    private final LongToIntFunction formats;
     private long heardTerm;
     private long heardSince;
     private long prevailing;
     private boolean warned;
 
-    /** Creates a fence. {@code formats} returns the {@link FormatNumber} of a peer. */
-    GenerationFence(String group, Duration electionTimeout, Supplier<Status> status, LongToIntFunction formats) {
-        this.formats = formats;
+    GenerationFence(String group, Duration electionTimeout, Supplier<Status> status) {
         this.group = group;
         this.patienceNanos = TIMEOUTS * electionTimeout.toNanos();
         this.status = status;
@@ -55,13 +50,6 @@ public final class GenerationFence {
             case Message.VoteReply reply -> reply.pre() && reply.granted();
             default -> false;
         };
-    }
-
-    /**
-     * Returns false for a successor's message to the previous release, which would take it for one of the old group.
-     */
-    boolean maySend(Message message) {
-        return !Generation.isOfSuccessor(message.term()) || formats.applyAsInt(message.to()) >= FormatNumber.CURRENT;
     }
 
     private boolean acceptsCandidate(Message.Vote vote, long own, long now) {

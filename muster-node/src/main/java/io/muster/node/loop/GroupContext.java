@@ -50,11 +50,9 @@ public record GroupContext(
                                                         .clock()
                                                         .millis(),
                                                 state.state().logMillis()),
-                                        () -> state.term() >= term.getAsLong())
-                                .upgradedWhen(() -> node.peerAdmission().olderMember() == null))
+                                        () -> state.term() >= term.getAsLong()))
                 .caughtUpWhen(() -> state.term() >= term.getAsLong())
                 .within(new HeapAdmission(name, state.handler(), node.metrics().heapBudget(), environment::nanoTime))
-                .keepingEventsWhen(() -> state.state().keepsEvents())
                 .deferringWith(state::refusalInDispute)
                 .rollingOutWhen(() -> {
                     DivergenceDetector detector = state.detector();

@@ -153,8 +153,7 @@ public final class GroupDriver {
         this.generations = new GenerationFence(
                 groupContext.name(),
                 groupContext.node().config().timing().electionTimeout(),
-                this::status,
-                peer -> groupContext.node().peerAdmission().peerRegistry().format(peer));
+                this::status);
         this.leadership = new LeadershipTracker(groupContext, events, coordinator.placement());
         this.forwarded = new ForwardedWrites(leadership, coordinator, proposals, queue, answers);
         open(start.restored());
@@ -499,8 +498,7 @@ public final class GroupDriver {
                 outlets.writeBatch().add(write);
             }
             case Effect.Send send -> {
-                if (generations.maySend(send.message())
-                        && fence.maySend(send.message())
+                if (fence.maySend(send.message())
                         && voids.passes(send.message())) {
                     outlets.send(send.message());
                 }

@@ -66,9 +66,8 @@ final class StateTraffic {
      */
     boolean onReply(long peer, Call.Reply reply) {
         if (reply.token() == PeerMessage.TOKEN) {
-            // The index is the sender's term, or 0 from the previous release.
-            if (reply.index() == 0
-                    || Generation.compare(reply.index(), status.get().term()) == 0) {
+            // The index is the sender's term.
+            if (Generation.compare(reply.index(), status.get().term()) == 0) {
                 onCheck(peer, reply.payload());
             }
             if (schemas != null) {

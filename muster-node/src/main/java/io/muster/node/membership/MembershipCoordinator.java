@@ -190,12 +190,7 @@ public final class MembershipCoordinator {
 
     private void put(AdminRequest adminRequest, Answer answer) {
         if (adminRequest.backupId() != 0) {
-            String older = node.peerAdmission().olderMember();
-            if (older == null) {
-                submit(Autopilot.firstBackupId(status.get().membership(), adminRequest.backupId()), answer);
-            } else {
-                answer.accept(impossible("node '" + older + "' is absent, or runs an older version"));
-            }
+            submit(Autopilot.firstBackupId(status.get().membership(), adminRequest.backupId()), answer);
             return;
         }
         if (adminRequest.changes().isEmpty()) {

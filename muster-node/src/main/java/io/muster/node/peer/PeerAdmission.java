@@ -152,9 +152,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 List.copyOf(peerRegistry.labels().own()),
                 own.incarnations().stream().skip(1).toList(),
                 isProbeReply ? Set.of() : peerRegistry.commands(),
-                !isProbeReply,
                 isProbeReply ? 0 : clockGuard.reported(),
-                FormatNumber.PREVIOUS,
                 own.traits(),
                 (isProbeReply ? established : unused).get(),
                 isProbeReply ? Map.of() : places);

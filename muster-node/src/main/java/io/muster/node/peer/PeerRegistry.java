@@ -1,18 +1,14 @@
 package io.muster.node.peer;
 
 import io.muster.MusterConfig;
-import io.muster.Requests;
 import io.muster.status.CopyPause;
 import io.muster.wire.ClusterTraits;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -122,28 +118,6 @@ public final class PeerRegistry {
 
     private static int hash(Stream<Integer> numbers) {
         return numbers.sorted().reduce(0, (sum, number) -> Integer.rotateLeft((sum + number) * 0x9E3779B1, 15));
-    }
-
-    /**
-     * Tells the previous release what this node has stored about a peer. A node of that release asks before it raises a
-     * command level while the peer is absent.
-     *
-     * <p>The answer has the id of the peer's data directory, its starts, the hash of the service commands that both
-     * knew, and the hash of those that this node knows.
-     */
-    public void serveRecords(Requests requests) {
-        requests.serve("muster.peer-record", id -> {
-            NodeMetadata.PeerIdentity peer = metadata.current()
-                    .peers()
-                    .getOrDefault(
-                            NodeKey.of(new String(id, StandardCharsets.UTF_8)), new NodeMetadata.PeerIdentity(0, 0, 0));
-            return CompletableFuture.completedFuture(ByteBuffer.allocate(2 * Long.BYTES + 2 * Integer.BYTES)
-                    .putLong(peer.directoryId())
-                    .putLong(peer.starts())
-                    .putInt(peer.services())
-                    .putInt(hash(serviceCommands.stream()))
-                    .array());
-        });
     }
 
     /**

@@ -58,11 +58,7 @@ final class ReleasedGroup extends GroupAccess {
     /** Returns whether a switch to this node's release is to keep the fields that it lacks. */
     boolean keepsFields(ReleaseView view) {
         Trial trial = view.trial();
-        // A member that has not been heard yet counts as older, which must not break the promise of another node.
-        return view.ledger().active() != 0
-                && (trial == null || trial.canKeepFields())
-                && (Trial.promiseToKeep(view.ledger().consents(own()))
-                        || node().peerAdmission().olderMember() == null);
+        return view.ledger().active() != 0 && (trial == null || trial.canKeepFields());
     }
 
     SwitchRoom room() {

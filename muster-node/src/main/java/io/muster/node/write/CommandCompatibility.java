@@ -24,7 +24,6 @@ import io.muster.node.peer.PeerRegistry;
 import io.muster.raft.Payload;
 import io.muster.release.ApplicationBuild;
 import io.muster.spi.CommandHandler;
-import io.muster.wire.FormatNumber;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +58,6 @@ public final class CommandCompatibility {
     private BooleanSupplier caughtUp = () -> true;
     private BooleanSupplier rollsOut = () -> false;
     private Function<@Nullable CommandId, @Nullable MusterException> inDispute = id -> null;
-    private BooleanSupplier keptEvents = () -> false;
 
     public CommandCompatibility(NodePorts node, CommandHandler handler) {
         this(node, handler, WriteGate.OPEN, null, null, null);
@@ -231,10 +229,7 @@ public final class CommandCompatibility {
         if (schemas != null) {
             schemas.tell(leader);
         }
-        // A leader of the previous release does not measure the heap.
-        boolean older = node.peerAdmission().peerRegistry().format(leader) < FormatNumber.CURRENT;
-        MusterException full = older ? refusalOfHeap(id, envelope) : null;
-        return full != null ? full : refusalOfImport(id, envelope);
+        return refusalOfImport(id, envelope);
     }
 
     /** Returns the exception with which this leader makes callers wait for a release, or null if it takes writes. */
@@ -269,12 +264,6 @@ public final class CommandCompatibility {
     /** Sets the test of whether members of a group without releases may run different builds. */
     public CommandCompatibility rollingOutWhen(BooleanSupplier test) {
         rollsOut = test;
-        return this;
-    }
-
-    /** Sets the test of whether the group has applied an entry whose events may not be dropped. */
-    public CommandCompatibility keepingEventsWhen(BooleanSupplier test) {
-        keptEvents = test;
         return this;
     }
 
@@ -316,9 +305,7 @@ public final class CommandCompatibility {
         if (keys != null) {
             keys.mark(envelope);
         }
-        // A member that has been down since this node started counts as older, unless the log shows otherwise.
-        if ((WorkSource.of(handler).hasChangeStreams() || JsonRollbacks.in(handler))
-                && (keptEvents.getAsBoolean() || node.peerAdmission().olderMember() == null)) {
+        if (WorkSource.of(handler).hasChangeStreams() || JsonRollbacks.in(handler)) {
             Envelope.markKeepingEvents(envelope);
         }
         return secrets == null ? envelope : secrets.addTo(envelope);

@@ -47,7 +47,6 @@ public final class KeyAdmission {
     private final long weightMax;
     private final LongSupplier clock;
     private final BooleanSupplier caughtUp;
-    private BooleanSupplier upgraded = () -> false;
     /** The hashes of the keys admitted last. A follower may answer their writes before this node applies them. */
     private int[] recent = new int[0];
 
@@ -73,19 +72,8 @@ public final class KeyAdmission {
         this.caughtUp = caughtUp;
     }
 
-    /** Sets the test of whether all members support receipts. */
-    public KeyAdmission upgradedWhen(BooleanSupplier test) {
-        upgraded = test;
-        return this;
-    }
-
-    /** A member that has been down since this node started counts as older, unless the log shows otherwise. */
-    private boolean supportsReceipts() {
-        return table.get().supportsReceipts() || upgraded.getAsBoolean();
-    }
-
-    private boolean shrinks(Envelope.Key key) {
-        return key.max() == Envelope.Key.NO_EVICTION && supportsReceipts();
+    private static boolean shrinks(Envelope.Key key) {
+        return key.max() == Envelope.Key.NO_EVICTION;
     }
 
     /** Returns the exception that refuses a write, or null if the leader may append it. */
@@ -159,7 +147,7 @@ public final class KeyAdmission {
         if (key.max() == Envelope.Key.NO_EVICTION || (usage.weight() >= weightMax && !budget.isReached(now))) {
             Envelope.markGrowing(envelope);
         }
-        if (Envelope.needsResult(envelope) && supportsReceipts()) {
+        if (Envelope.needsResult(envelope)) {
             Envelope.markPinned(envelope);
         }
         if (usage.hasOldResult(now, key.windowMillis()) && budget.shrinks(now) && shrinks(key)) {
@@ -180,8 +168,7 @@ public final class KeyAdmission {
         if (Math.abs(now - shrunkAt) < SHRINKING_PAUSE_MILLIS
                 || !usage.hasOldResult(now, budget.window())
                 || !caughtUp.getAsBoolean()
-                || !budget.shrinks(now)
-                || !supportsReceipts()) {
+                || !budget.shrinks(now)) {
             return null;
         }
         shrunkAt = now;

@@ -10,12 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.LargeMap;
 import io.muster.codec.Codecs;
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.scope.ReplayScope;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,7 +25,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,19 +127,43 @@ class FrozenTest {
         assertNull(Frozen.of(live::write));
     }
 
+    /** The scope of an entry whose state may have no lone surrogate. */
+    private static final class OldEntry extends ReplayScope {
+        @Override
+        public Instant time() {
+            return Instant.EPOCH;
+        }
+
+        @Override
+        protected RandomGenerator newSequence(int number) {
+            return new SplittableRandom(number);
+        }
+
+        @Override
+        protected boolean isSharedWithOlder() {
+            return false;
+        }
+
+        @Override
+        protected boolean hasOldLimits() {
+            return true;
+        }
+    }
+
     @Test
-    @SuppressWarnings("try") // it acts through the current thread
     void anEncodingFailureWhileWritingACapturedSnapshotNamesTheField() {
         Shop shop = new Shop();
         LiveState live = state(shop);
         shop.change(1);
         shop.names.put(5L, "\ud800");
         Frozen frozen = Objects.requireNonNull(Frozen.of(live::write));
-        NotEncodableException late = assertThrows(NotEncodableException.class, () -> {
-            try (OlderReaders unused = new OlderReaders()) {
-                frozen.write(OutputStream.nullOutputStream());
-            }
-        });
+        ReplayScope outer = ReplayScope.swap(new OldEntry());
+        NotEncodableException late;
+        try {
+            late = assertThrows(NotEncodableException.class, () -> frozen.write(OutputStream.nullOutputStream()));
+        } finally {
+            ReplayScope.swap(outer);
+        }
         assertEquals("Shop.names", late.path());
         assertTrue(String.valueOf(late.getMessage()).contains("lone surrogate"), late::toString);
     }

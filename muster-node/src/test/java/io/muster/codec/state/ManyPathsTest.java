@@ -3,14 +3,12 @@ package io.muster.codec.state;
 import static io.muster.codec.state.SameBuildTest.load;
 import static io.muster.codec.state.SameBuildTest.save;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.state.SameBuildTest.Holder;
@@ -182,32 +180,18 @@ class ManyPathsTest {
     }
 
     @Test
-    @SuppressWarnings("try") // it acts through the current thread
-    void anOlderReaderGetsATreeUnlessNoHeapCouldHoldIt() {
-        BinaryOperator<Pair> next = (a, b) -> new Pair(a, Optional.ofNullable(b));
-        List<Pair> few = ladder(20, next);
+    void aSnapshotAndARemoteReadShareRecords() {
+        List<Pair> few = ladder(20, (a, b) -> new Pair(a, Optional.ofNullable(b)));
         List<Pair> deferred = new ArrayList<>(Collections.nCopies(Packer.DEFERRED_MIN, null));
         deferred.addAll(few);
-        for (List<Pair> pairs : List.of(few, deferred)) {
-            assertTrue(sharesRecords(pairs));
-            try (OlderReaders unused = new OlderReaders()) {
-                assertFalse(sharesRecords(pairs));
-                assertTrue(sharesRecords(ladder(60, next)));
-            }
-        }
+        assertTrue(sharesRecords(few));
+        assertTrue(sharesRecords(deferred));
+        assertTrue(GraphBytes.areIn(codec(new Pairs()).encodeCopy(few)));
     }
 
     @SuppressWarnings("ReferenceEquality") // only a reference keeps the identity of a record
     private static boolean sharesRecords(List<Pair> pairs) {
         List<Pair> loaded = load(new Pairs(), save(new Pairs(), pairs));
         return loaded.getLast().first() == loaded.get(loaded.size() - 2);
-    }
-
-    @Test
-    void theResultOfARemoteReadIsATreeIfThatFits() {
-        TypeCodec<Object> codec = codec(new Pairs());
-        BinaryOperator<Pair> next = (a, b) -> new Pair(a, Optional.ofNullable(b));
-        assertFalse(GraphBytes.areIn(codec.encodeCopy(ladder(20, next))));
-        assertTrue(GraphBytes.areIn(codec.encodeCopy(ladder(32, next))));
     }
 }

@@ -3,7 +3,6 @@ package io.muster.node.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,7 +48,10 @@ class KeyBudgetTest {
 
     private Payload write(String key, int max) {
         Envelope.Key logged = key == null ? null : new Envelope.Key(key, WINDOW, max);
-        return Envelope.stamp(Envelope.command(new CommandId(7, state.applied()), 0, logged, new byte[1]), now);
+        byte[] envelope = Envelope.command(new CommandId(7, state.applied()), 0, logged, new byte[1]);
+        // These results never shrink, so only their expiry makes room.
+        Envelope.markPinned(envelope);
+        return Envelope.stamp(envelope, now);
     }
 
     private KeyAdmission admission(KeyBudget budget, long weightMax) {
@@ -150,14 +152,14 @@ class KeyBudgetTest {
         return count;
     }
 
-    private KeyAdmission upgraded(KeyBudget budget) {
+    private KeyAdmission afterWindow(KeyBudget budget) {
         now += WINDOW;
-        return admission(budget, Long.MAX_VALUE).upgradedWhen(() -> true);
+        return admission(budget, Long.MAX_VALUE);
     }
 
     @Test
     void aNewKeyIsRefusedOnlyWhileTheResultsOfTenMinutesFillTheLimit() {
-        KeyAdmission admission = upgraded(new KeyBudget(20_000, 0));
+        KeyAdmission admission = afterWindow(new KeyBudget(20_000, 0));
         int first = admitAll(admission, 1000, 200, unmarked -> {});
         assertTrue(first < 1000);
         assertEquals(0, state.keys().usage().receipts());
@@ -172,30 +174,14 @@ class KeyBudgetTest {
 
     @Test
     void receiptsExceedOnlyTheDefaultLimit() {
-        assertEquals(1500, admitAll(upgraded(new KeyBudget(8000, 1)), 1500, MINUTE / 2, unmarked -> {}));
+        assertEquals(1500, admitAll(afterWindow(new KeyBudget(8000, 1)), 1500, MINUTE / 2, unmarked -> {}));
         assertTrue(state.keys().bytes() > 12_000);
-        assertEquals(0, admitAll(upgraded(new KeyBudget(8000, 0)), 1, 0, unmarked -> {}));
-    }
-
-    @Test
-    void nothingShrinksOrIsPinnedBesideAnOlderMember() {
-        now += WINDOW;
-        KeyBudget budget = new KeyBudget(8000, 0);
-        KeyAdmission mixed = admission(budget, Long.MAX_VALUE);
-        assertTrue(admit(mixed, "job", Envelope::markAccepted));
-        assertTrue(admitAll(mixed, 500, MINUTE, unmarked -> {}) < 500);
-        assertNull(mixed.shrinking());
-        assertFalse(state.keys().supportsReceipts());
-
-        assertNotNull(upgraded(budget).shrinking());
-        assertTrue(admit(upgraded(budget), "upgraded", unmarked -> {}));
-        // The log now shows that all members support receipts, although this leader has not met them all.
-        assertEquals(50, admitAll(mixed, 50, MINUTE, unmarked -> {}));
+        assertEquals(0, admitAll(afterWindow(new KeyBudget(8000, 0)), 1, 0, unmarked -> {}));
     }
 
     @Test
     void theKeysOfAcceptedWorkAndOfTheOutboxNeverShrink() {
-        KeyAdmission admission = upgraded(new KeyBudget(8000, 0));
+        KeyAdmission admission = afterWindow(new KeyBudget(8000, 0));
         assertTrue(admit(admission, "row", Envelope::markOwnKey));
         assertTrue(admitAll(admission, 500, MINUTE, Envelope::markAccepted) < 500);
         assertEquals(0, state.keys().usage().receipts());

@@ -3,10 +3,14 @@ package io.muster.service.internal;
 /**
  * Declares each command level above the first. A level is named after its main feature.
  *
- * <p>Each kind of group counts its own levels. Its <em>floor</em> is its newest level in the previous release. Every
- * member supports the floor, and {@link ServiceGroup} raises a group to it before this node's first command. Only apply
- * therefore compares levels: a replay begins at level 1, and entries that were written below a level replay as before.
- * A level above the floor waits until every member has the current format number.
+ * <p>Each kind of group counts its own levels. {@link ServiceGroup} raises a group to its <em>floor</em> before this
+ * node's first command. Only apply therefore compares levels: a replay begins at level 1, and entries that were written
+ * below a level replay as before. A level above {@link #RELEASED} waits until every member has the current format
+ * number.
+ *
+ * <p>The floor is the level to which the previous release raises a group by itself. That release raises the locks and
+ * the collections further only for a command that needs it, and its leader refuses such a command until it has heard
+ * every member. A higher floor would therefore block these groups in a rollout while a member is down.
  */
 public final class Levels {
     /** Every group: the state records each recovery from a backup or from one node. */
@@ -95,8 +99,14 @@ public final class Levels {
     /** Shards: a step keeps the time of its failed attempt while it waits for the next. */
     public static final int FAILURE_TIMES = 9;
 
-    /** The floor of the shards, of the topics, and of the locks and schedules. */
-    public static final int FLOOR = 8;
+    /** The newest level of every kind of group in the previous release. */
+    public static final int RELEASED = 9;
+
+    /** The floor of the shards and of the topics. */
+    public static final int FLOOR = RELEASED;
+
+    /** The floor of the locks and schedules. */
+    public static final int LOCKS_FLOOR = 8;
 
     /** The floor of the collections. */
     public static final int COLLECTIONS_FLOOR = 7;

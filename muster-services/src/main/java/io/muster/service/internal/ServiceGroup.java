@@ -9,7 +9,6 @@ import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.NoQuorumException;
 import io.muster.Outcome;
-import io.muster.ServiceException;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
 import io.muster.apply.KeySizes;
@@ -152,15 +151,11 @@ public final class ServiceGroup<C, R> {
      * @throws AlreadyAppliedException if that reply has shrunk to a receipt
      */
     public Optional<R> stored(@Nullable String key) {
-        try {
-            Bytes reply = key == null ? null : storedReplies.apply(key);
-            if (reply != null && reply.size() == 0) {
-                throw new AlreadyAppliedException(null);
-            }
-            return Optional.ofNullable(reply).map(bytes -> state.reply(bytes.array()));
-        } catch (ServiceException olderLeader) {
-            return Optional.empty();
+        Bytes reply = key == null ? null : storedReplies.apply(key);
+        if (reply != null && reply.size() == 0) {
+            throw new AlreadyAppliedException(null);
         }
+        return Optional.ofNullable(reply).map(bytes -> state.reply(bytes.array()));
     }
 
     /** Lets {@link #stored} use a named query, which this node also answers. Call it at the start. */

@@ -26,9 +26,14 @@ public interface ServiceLogic<C, R> {
         return 1;
     }
 
-    /** Returns the newest level that the previous release applies. See {@link Levels}. */
+    /** Returns the level to which a node raises the group before its first command. See {@link Levels}. */
     default int floor() {
         return 1;
+    }
+
+    /** Returns the newest level that the previous release applies. A command up to it waits for no member. */
+    default int releasedLevel() {
+        return floor();
     }
 
     /** Returns the level that introduced a command. */

@@ -19,8 +19,6 @@ final class ServiceQueries implements ServiceGroup.Queries, GroupQueries.Replica
         this.service = service;
         this.queries = new GroupQueries<>(
                 service.node(), "muster.query." + service.group().name(), Requests.OPEN_MAX / 8, this);
-        // Clients of the previous release ask for the level before they write.
-        var unused = serve(GroupQuery.of("level", Boolean.class, Integer.class, (group, none) -> group.level()));
         queries.start();
     }
 

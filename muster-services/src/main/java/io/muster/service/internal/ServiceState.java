@@ -3,7 +3,6 @@ package io.muster.service.internal;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
-import io.muster.MusterNode;
 import io.muster.apply.LeadingHandler;
 import io.muster.apply.NewerCommands;
 import io.muster.apply.RefusingHandler;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,16 +123,7 @@ public final class ServiceState<C, R>
 
     /** Returns the level that all members are known to support. */
     private long supportedLevel() {
-        return Math.max(logic.floor(), publishedLevel);
-    }
-
-    /**
-     * Makes a node tell the previous release which level it supports. A node of that release asks before it raises a
-     * level.
-     */
-    public void announceLevel(MusterNode node) {
-        byte[] level = {(byte) logic.level()};
-        node.requests().serve("muster.level." + kind, body -> CompletableFuture.completedFuture(level.clone()));
+        return Math.max(logic.releasedLevel(), publishedLevel);
     }
 
     @Override
@@ -219,7 +208,7 @@ public final class ServiceState<C, R>
         return command.length == 0 ? 0 : numberOf(command[0] & 0x7f);
     }
 
-    /** Returns true: only the previous release compares the command numbers of a service. See {@link #isNewer}. */
+    /** Returns true, because {@link #isNewer} guards the commands of a service instead of their numbers. */
     @Override
     public boolean hasApplied(int number) {
         return true;

@@ -95,7 +95,7 @@ public final class TimerDriver {
     private Duration step() {
         group.forgetOldResults();
         if (group.leadingTerm() > 0) {
-            // Nodes and clients of the previous release do not raise a group while a member is absent.
+            // A group without new commands must reach the floor too, because its timers follow its level.
             group.reachFloor(group.options());
         }
         Instant now = LogClock.now(group.host());

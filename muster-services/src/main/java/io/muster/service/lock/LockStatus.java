@@ -19,18 +19,6 @@ public record LockStatus(
         List<Holder> holders,
         int waiters,
         @Added(level = Levels.LOCK_MODES) boolean shared) {
-    /**
-     * Creates the state of a lock that has no readers.
-     *
-     * @param name its name
-     * @param permits the number of holders that it allows
-     * @param holders the current holders
-     * @param waiters the number of requests in its queue
-     */
-    public LockStatus(String name, int permits, List<Holder> holders, int waiters) {
-        this(name, permits, holders, waiters, false);
-    }
-
     /** Copies the holders. */
     public LockStatus {
         holders = List.copyOf(holders);

@@ -71,19 +71,6 @@ public final class JobOperations {
             String waitingFor,
             String failure,
             String runId) {
-        /** Creates the summary that a node of the previous release sends, whose run id is empty. */
-        public JobSummary(
-                String type,
-                String key,
-                String call,
-                WorkflowState state,
-                int attempts,
-                Optional<Instant> nextTry,
-                Instant enqueued,
-                String waitingFor,
-                String failure) {
-            this(type, key, call, state, attempts, nextTry, enqueued, waitingFor, failure, "");
-        }
     }
 
     /**

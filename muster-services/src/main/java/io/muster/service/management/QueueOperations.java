@@ -46,50 +46,6 @@ public final class QueueOperations {
             String keyRate,
             int capacity,
             boolean configured) {
-        /**
-         * Creates the description from a node that does not report whether the queue is configured.
-         *
-         * @param name its name
-         * @param declared whether something has declared it
-         * @param overridden whether an operator has replaced the configured limits
-         * @param paused whether it is paused
-         * @param waiting the work that waits for a slot
-         * @param running the slots in use
-         * @param oldestAgeSeconds the length of the longest wait
-         * @param concurrency the most slots in use at a time
-         * @param rate the most starts in a period
-         * @param keyConcurrency like {@code concurrency}, for each queue key
-         * @param keyRate like {@code rate}, for each queue key
-         * @param capacity the most waiting work
-         */
-        public QueueInfo(
-                String name,
-                boolean declared,
-                boolean overridden,
-                boolean paused,
-                long waiting,
-                long running,
-                long oldestAgeSeconds,
-                int concurrency,
-                String rate,
-                int keyConcurrency,
-                String keyRate,
-                int capacity) {
-            this(
-                    name,
-                    declared,
-                    overridden,
-                    paused,
-                    waiting,
-                    running,
-                    oldestAgeSeconds,
-                    concurrency,
-                    rate,
-                    keyConcurrency,
-                    keyRate,
-                    capacity,
-                    false);
-        }
     }
 
     /**

@@ -86,7 +86,6 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     public void start(MusterNode node) {
         ServiceGroup<DataCommand, DataReply> group =
                 new ServiceGroup<>(node, DataState.GROUP, handler, DataCommand.Upgrade::new);
-        handler.announceLevel(node);
         SizeLimit limit = new SizeLimit(
                 node, DataState.GROUP, "collections", ServiceKeys.COLLECTIONS_MAX_BYTES, state.table()::bytes);
         if (!group.onClient()) {

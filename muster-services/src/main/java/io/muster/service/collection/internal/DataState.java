@@ -55,6 +55,11 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
     }
 
     @Override
+    public int releasedLevel() {
+        return Levels.RELEASED;
+    }
+
+    @Override
     public int level(DataCommand command) {
         if (command instanceof DataCommand.WithClaims claimed) {
             return Math.max(Levels.QUEUES_AND_LATCHES, level(claimed.command()));

@@ -87,7 +87,8 @@ record Loader<V>(Slots<V> slots, Bytes key, Supplier<@Nullable V> source, long t
         try {
             var _ = aside(() -> slots.access().group().call(new DataCommand.RecordRemovals()));
         } catch (MusterException refused) {
-            // Until every member is upgraded, computeIfAbsent stores without the check, and a cache stores nothing.
+            // A leader of the previous release refuses this until it has heard every member. Meanwhile,
+            // computeIfAbsent stores without the check, and a cache stores nothing.
             if (mustStore && !(refused instanceof NotReadyException)) {
                 throw refused;
             }

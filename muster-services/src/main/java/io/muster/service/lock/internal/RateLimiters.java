@@ -129,7 +129,8 @@ final class RateLimiters {
         if (reply instanceof CoordinationReply.Busy) {
             try {
                 reply = group.call(new RateCommand.BeyondTable(command, tableSize.get(Consistency.LOCAL, true)));
-            } catch (NotReadyException | ServiceException olderMember) {
+            } catch (NotReadyException | ServiceException olderLeader) {
+                // A leader of the previous release refuses this until it has heard every member.
                 throw failure(demand, reply);
             }
         }

@@ -95,7 +95,7 @@ final class ChangeIds {
         if (reply != null) {
             return Boolean.parseBoolean(new String(reply, StandardCharsets.UTF_8)) ? Answer.NEW : Answer.KNOWN;
         }
-        // A member of the previous release, or one without this API, must not block all changes.
+        // A member without this API must not block all changes.
         return failure instanceof RequestException refused && refused.reason() == RequestException.Reason.NOT_SERVED
                 ? Answer.NEW
                 : Answer.NONE;

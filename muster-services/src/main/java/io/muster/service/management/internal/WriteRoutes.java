@@ -82,14 +82,14 @@ public final class WriteRoutes {
      * @param outcomes a letter for each line: Added, Replaced, Unchanged, Kept although it differs, Expired, or Not
      *     reached
      * @param failure what has ended the request after it has written some lines, or null
-     * @param bytes the size of the added entries, or null from the previous version
-     * @param facts null from the previous version
+     * @param bytes the size of the added entries
+     * @param facts what the client needs to judge the file
      */
     public record Imported(
             String outcomes,
             @Nullable String failure,
-            @Nullable Long bytes,
-            @Nullable ImportFacts facts) {}
+            long bytes,
+            ImportFacts facts) {}
 
     /**
      * What a client needs to judge a file as a whole.

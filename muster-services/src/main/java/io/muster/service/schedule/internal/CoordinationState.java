@@ -53,7 +53,12 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
 
     @Override
     public int floor() {
-        return Levels.FLOOR;
+        return Levels.LOCKS_FLOOR;
+    }
+
+    @Override
+    public int releasedLevel() {
+        return Levels.RELEASED;
     }
 
     @Override

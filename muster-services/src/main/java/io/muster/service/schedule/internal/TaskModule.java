@@ -55,7 +55,6 @@ public final class TaskModule implements ServiceModule, ProblemSource {
     public void start(MusterNode node) {
         ServiceGroup<CoordinationCommand, CoordinationReply> group =
                 new ServiceGroup<>(node, CoordinationState.GROUP, handler, TaskCommand.Upgrade::new);
-        handler.announceLevel(node);
         LockService locks = new LockService(group, state.locks(), contexts, transaction);
         running = new Running(
                 locks,

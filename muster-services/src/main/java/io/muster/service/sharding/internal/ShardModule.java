@@ -75,7 +75,6 @@ public final class ShardModule implements ServiceModule, ProblemSource, Evictabl
         boolean client = node.config().client();
         Shards shards = new Shards(node, layout);
         Map<String, ShardRunner> runners = new LinkedHashMap<>();
-        handlers.values().iterator().next().announceLevel(node);
         handlers.forEach((id, handler) -> {
             shards.add(id, Objects.requireNonNull(states.get(id)), handler);
             if (!client) {

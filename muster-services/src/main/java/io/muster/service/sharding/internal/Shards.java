@@ -48,8 +48,6 @@ final class Shards {
 
     private static final ShardQuery<Boolean, Integer> RECORDED =
             ShardQuery.ofState("shard", "count", Boolean.class, Integer.class, (state, none) -> state.shards());
-    private static final ShardQuery<Boolean, Integer> LEVEL =
-            ShardQuery.ofState("shard", "level", Boolean.class, Integer.class, (state, none) -> state.currentLevel());
 
     private final MusterNode node;
     private final DeletionMarks deletions = new DeletionMarks(this);
@@ -91,8 +89,6 @@ final class Shards {
         this.usages = new ShardUsages(this);
         this.charged = ShardQuery.ofState("shard", "bytes", Boolean.class, Long.class, (state, none) -> charged(state));
         queries.serve(charged);
-        // The previous release asks for the level before it writes.
-        queries.serve(LEVEL);
         this.full = new FullShards(this);
         this.storedReply = ShardQuery.ofState(
                 "shard",

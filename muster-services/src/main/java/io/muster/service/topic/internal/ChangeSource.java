@@ -235,7 +235,7 @@ public final class ChangeSource
                 if (kept) {
                     throw new UnstorableEventError(feed.topic, e);
                 }
-                // The previous release drops the event and answers the write, and all replicas must do the same.
+                // An entry without the mark has dropped the event and answered the write, so its replay does too.
                 Driver.LOG.log(
                         Level.ERROR,
                         ServiceCodes.EVENT_NOT_ENCODABLE + " topic '" + feed.topic + "' misses an event of entry "

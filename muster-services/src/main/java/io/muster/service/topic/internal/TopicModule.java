@@ -69,7 +69,6 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
     public synchronized void start(MusterNode node) {
         ServiceGroup<TopicCommand, TopicReply> group =
                 new ServiceGroup<>(node, TopicState.GROUP, handler, TopicCommand.Upgrade::new);
-        handler.announceLevel(node);
         Consumers consumers = new Consumers(locks.get(), new HandlerScope(contexts), stalls);
         TransientHub hub = new TransientHub(node, new HandlerScope(contexts));
         onStop.addAll(List.of(
@@ -106,8 +105,7 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
         source.onDrop(topic -> stalls.listWarning(
                 "topic " + topic,
                 ServiceCodes.EVENT_NOT_ENCODABLE + " its change stream has dropped an event that is over 256 KiB or"
-                        + " cannot be encoded, because a member may run the previous version of Muster."
-                        + " Upgrade and start all members. The node's log names the entry"));
+                        + " cannot be encoded, in an entry of an earlier version of Muster. The node's log names the entry"));
         Destination topics =
                 new TopicDestination(running().group, tables, running().space, group.name(), this::recordTypes);
         onStop.add(new EventRelay(running().group.node(), group, source.outbox(), topics, stalls).start());

@@ -68,7 +68,6 @@ final class TopicSpace {
         this.room = ServiceQuery.declare(group, "room", Need.class, Room.class, this::roomFor);
         this.wait = ServiceQuery.declare(group, "wait", Need.class, Long.class, this::millisUntilRoom);
         this.lacking = ServiceQuery.declare(group, "lacking", Need.class, String.class, this::exceededLimit);
-        FormerSpaceQueries.serve(group);
         group.serveStoredReplies();
     }
 

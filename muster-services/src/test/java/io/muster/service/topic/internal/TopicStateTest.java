@@ -197,7 +197,7 @@ class TopicStateTest {
     void aFullTableDropsTheUnusedTopicsAndReusesNoOffset() {
         fillTable();
         var publish = new TopicCommand.Publish(TOPIC, TYPE, List.of(VALUE), ROOM);
-        tables.all.reach(Levels.FLOOR);
+        tables.all.reach(Levels.NO_LOCK_OUTS - 1);
         assertEquals(TopicReply.Kind.FULL, state.apply(publish, LogEntry.at(0)).kind());
         assertEquals(10_000, tables.usedTopics());
 

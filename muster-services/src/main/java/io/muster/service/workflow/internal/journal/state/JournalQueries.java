@@ -243,10 +243,6 @@ public final class JournalQueries {
     public static final ShardQuery<Boolean, Losses> LOSSES =
             of("losses", Boolean.class, Losses.class, (tables, none) -> new Losses(tables.losses.all()));
 
-    /** Returns the types whose retention was cut at command level 8. Only the previous release asks. */
-    public static final ShardQuery<Boolean, Cuts> CUTS =
-            of("cuts", Boolean.class, Cuts.class, (tables, none) -> new Cuts(new TreeMap<>(tables.cuts.rows())));
-
     /** Returns the serial for {@link #OUTCOME} that covers all enqueues so far. Since command level 6. */
     public static final ShardQuery<RunKey, Long> AWAITED =
             of("awaited", RunKey.class, Long.class, (tables, key) -> tables.followUps.awaitedSerial(key, tables));
@@ -303,8 +299,7 @@ public final class JournalQueries {
             OUTCOME,
             REJECTED,
             FAILURE_COUNTS,
-            LOSSES,
-            CUTS);
+            LOSSES);
 
     private JournalQueries() {}
 
@@ -370,7 +365,4 @@ public final class JournalQueries {
         return ShardQuery.of(
                 JournalState.PART, name, argument, result, (state, value) -> query.apply(state.tables(), value));
     }
-
-    /** The log time of the last cut of each type. */
-    public record Cuts(SortedMap<String, Long> times) {}
 }

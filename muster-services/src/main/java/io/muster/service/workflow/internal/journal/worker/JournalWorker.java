@@ -5,7 +5,6 @@ import io.muster.codes.ServiceCodes;
 import io.muster.heap.HeapBudget;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Tokens;
@@ -351,9 +350,6 @@ public final class JournalWorker implements PartWorker {
                 ending = new Ending.Parked(
                         ReplaySteps.CANCELLATION_REFUSED + parked.reason(), parked.cause(), parked.retry());
             }
-            if (awaitsUpgrade(key, run, ending)) {
-                return false;
-            }
             if (ending != null) {
                 steps.handOverValues();
                 writer.endsAt(steps.retryPoint());
@@ -364,17 +360,6 @@ public final class JournalWorker implements PartWorker {
             residents.release(run.serial());
         }
         return !steps.stalled();
-    }
-
-    /** Lets a job that has failed stay open while a member would drop the job that its failure enqueues. */
-    private boolean awaitsUpgrade(RunKey key, Execution run, @Nullable Ending ending) throws InterruptedException {
-        boolean waits = hasFailed(ending)
-                && engine.catalog().failureJobOf(key.type()) != null
-                && leader.read(JournalState::level) < Levels.FAILURE_JOBS;
-        if (waits) {
-            letWait(run, "the upgrade of all members, which its onFailure job needs");
-        }
-        return waits;
     }
 
     private static boolean hasFailed(@Nullable Ending ending) {
