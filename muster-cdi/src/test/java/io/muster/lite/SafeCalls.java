@@ -2,9 +2,9 @@ package io.muster.lite;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.flow.CallLists;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -161,7 +161,7 @@ final class SafeCalls {
         String method = Classes.signature(call);
         int parameters = method.indexOf('(');
         ClassFile.Use use = new ClassFile.Use(
-                Opcodes.INVOKEVIRTUAL,
+                Opcode.INVOKEVIRTUAL,
                 type.getName().replace('.', '/'),
                 method.substring(0, parameters),
                 method.substring(parameters));

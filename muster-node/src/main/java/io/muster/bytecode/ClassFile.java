@@ -1,83 +1,71 @@
 package io.muster.bytecode;
 
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.lang.invoke.MethodHandleInfo;
-import java.nio.BufferUnderflowException;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.FieldModel;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.attribute.CodeAttribute;
+import java.lang.classfile.attribute.LocalVariableInfo;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.StringEntry;
+import java.lang.classfile.constantpool.Utf8Entry;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A class file. It provides what reflection does not: the code of methods, the classes that the file names, and which
  * final fields are compile-time constants. This class is thread-safe.
  *
- * <p>Stored fingerprints depend on what this reader finds, and this module uses no libraries. The reader only sees
- * files that a class loader has accepted, so it ignores their version. An unsupported construct causes an {@link
- * IOException}, and the caller skips its check with a warning.
- *
- * <pre>
- * ClassFile { magic u4, minor u2, major u2, constant pool, access u2, this u2, super u2, interfaces,
- *             fields [access u2, name u2, descriptor u2, attributes], methods [same], attributes }      JVMS 4.1
- * </pre>
+ * <p>The JDK's class file API parses the file. That API is stricter than the JVM, and stored fingerprints depend on
+ * what this class finds. This class therefore hides from the parser the version of a file, and those attributes that
+ * the parser refuses although the JVM ignores them. Any other fault causes an {@link IOException}, and the caller
+ * skips its check with a warning.
  */
 public final class ClassFile {
+    private static final java.lang.classfile.ClassFile PARSER = java.lang.classfile.ClassFile.of(
+            java.lang.classfile.ClassFile.DebugElementsOption.DROP_DEBUG,
+            java.lang.classfile.ClassFile.LineNumbersOption.DROP_LINE_NUMBERS);
 
-    // The tags of constants (JVMS 4.4).
-    static final int UTF8 = 1;
-    static final int INTEGER = 3;
-    static final int FLOAT = 4;
-    static final int LONG = 5;
-    static final int DOUBLE = 6;
-    static final int CLASS = 7;
-    static final int STRING = 8;
-    static final int FIELD_REF = 9;
-    static final int METHOD_REF = 10;
-    static final int INTERFACE_METHOD_REF = 11;
-    static final int NAME_AND_TYPE = 12;
-    static final int METHOD_HANDLE = 15;
-    static final int METHOD_TYPE = 16;
-    static final int DYNAMIC = 17;
-    static final int CALL_SITE = 18;
-    static final int MODULE = 19;
-    static final int PACKAGE = 20;
-
-    private static final int MAGIC = 0xCAFEBABE;
+    private static final int VERSION_OFFSET = 6;
     private static final Pattern TYPE_IN_DESCRIPTOR = Pattern.compile("L([\\w/$]+/[\\w$]+|[A-Z][\\w$]*)[;<]");
 
-    private final ByteBuffer in;
-    /** For each constant pool index, the file offset just after the constant's tag, or 0 for an unused index. */
-    private final int[] constants;
-    /** The text of each UTF-8 constant. */
-    private final String[] texts;
+    /** The attributes that the parser refuses outside code. */
+    private static final List<String> VARIABLE_TABLES = List.of("LocalVariableTable", "LocalVariableTypeTable");
 
+    /** The attributes of code whose offsets the parser checks. A tool that rewrites code may leave them stale. */
+    private static final List<String> OFFSET_TABLES =
+            List.of("RuntimeVisibleTypeAnnotations", "RuntimeInvisibleTypeAnnotations", "StackMapTable");
+
+    private final byte[] bytes;
+    /** The model is lazy and not thread-safe. After the construction, it and its parts need the lock of this object. */
+    private final ClassModel model;
+
+    private final Map<String, CodeAttribute> codes = new TreeMap<>();
+    private final Map<String, DecodedMethod> decoded = new HashMap<>();
+    private final List<String> texts = new ArrayList<>();
+    private final List<String> classes = new ArrayList<>();
+    private final List<String> strings = new ArrayList<>();
     private final Set<String> constantFields = new HashSet<>();
-    /** For each annotated member, the file offset of its annotations. */
-    private final Map<String, Integer> annotations = new TreeMap<>();
-
-    private final Map<String, Code> codes = new TreeMap<>();
-    private final Map<String, MethodBody> decoded = new ConcurrentHashMap<>();
-    /** For each bootstrap method the indexes of its arguments. */
-    private final List<int[]> bootstraps = new ArrayList<>();
-    /** For each bootstrap method the index of its handle. */
-    private final List<Integer> bootstrapHandles = new ArrayList<>();
-    /** The file offset just after the constant pool. */
-    private final int declaration;
-
-    private String source = "";
+    private final String source;
 
     /**
      * A field or method that code refers to.
@@ -87,7 +75,15 @@ public final class ClassFile {
      * @param name name of the field or method
      * @param descriptor its descriptor
      */
-    public record Use(int opcode, String owner, String name, String descriptor) {
+    public record Use(Opcode opcode, String owner, String name, String descriptor) {
+        static Use of(Opcode opcode, MemberRefEntry member) {
+            return new Use(
+                    opcode,
+                    member.owner().asInternalName(),
+                    member.name().stringValue(),
+                    member.type().stringValue());
+        }
+
         /** Returns the name and the descriptor. */
         public String method() {
             return name + descriptor;
@@ -95,14 +91,14 @@ public final class ClassFile {
 
         /** Returns whether this is a call, or a reference to a method. */
         public boolean isCall() {
-            return opcode != Opcodes.PUTFIELD && opcode != Opcodes.NEW;
+            return opcode != Opcode.PUTFIELD && opcode != Opcode.NEW;
         }
 
         /** Whether the class of the receiver decides which method runs. */
         public boolean isVirtual() {
-            return opcode == Opcodes.INVOKEVIRTUAL
-                    || opcode == Opcodes.INVOKEINTERFACE
-                    || opcode == Opcodes.INVOKEDYNAMIC;
+            return opcode == Opcode.INVOKEVIRTUAL
+                    || opcode == Opcode.INVOKEINTERFACE
+                    || opcode == Opcode.INVOKEDYNAMIC;
         }
     }
 
@@ -151,37 +147,42 @@ public final class ClassFile {
         }
     }
 
-    /**
-     * The code of a method before it is decoded. It reaches from {@code start} to before {@code end} in the file.
-     *
-     * @param handlers its handlers in the order in which the JVM tries them, with offsets in the method as positions
-     * @param lines the line that starts at each offset in the method
-     * @param debug whether the code has attributes, such as line numbers
-     */
-    record Code(
-            int start, int end, List<MethodBody.Handler> handlers, TreeMap<Integer, Integer> lines, boolean debug) {}
-
-    private ClassFile(byte[] bytes) throws IOException {
-        in = ByteBuffer.wrap(bytes);
-        if (in.getInt() != MAGIC) {
-            throw new IOException("not a class file");
-        }
-        skip(4);
-        constants = new int[u2()];
-        texts = new String[constants.length];
-        readConstants();
-        declaration = in.position();
-        skip(6);
-        skip(2 * u2());
-        readMembers();
-        readMembers();
-        readAttributes(name -> {
-            if (name.equals("BootstrapMethods")) {
-                readBootstraps();
-            } else if (name.equals("SourceFile")) {
-                source = texts[u2()];
+    private ClassFile(byte[] bytes, List<String> hiddenAttributes) {
+        this.bytes = bytes;
+        model = parse(bytes, hiddenAttributes);
+        for (PoolEntry entry : model.constantPool()) {
+            switch (entry) {
+                case Utf8Entry text -> texts.add(text.stringValue());
+                case ClassEntry type -> classes.add(type.asInternalName());
+                case StringEntry text -> strings.add(text.stringValue());
+                default -> {}
             }
-        });
+        }
+        for (FieldModel field : model.fields()) {
+            if (field.findAttribute(Attributes.constantValue()).isPresent()) {
+                constantFields.add(field.fieldName().stringValue());
+            }
+        }
+        for (MethodModel method : model.methods()) {
+            method.findAttribute(Attributes.code()).ifPresent(code -> codes.put(signature(method), code));
+        }
+        source = model.findAttribute(Attributes.sourceFile())
+                .map(file -> file.sourceFile().stringValue())
+                .orElse("");
+    }
+
+    /** Parses a copy of a file that has this JDK's version, and in which some attributes have unknown names. */
+    private static ClassModel parse(byte[] bytes, List<String> hiddenAttributes) {
+        byte[] copy = bytes.clone();
+        ByteBuffer.wrap(copy).putChar(VERSION_OFFSET, (char) java.lang.classfile.ClassFile.latestMajorVersion());
+        for (String name : hiddenAttributes) {
+            // A text constant consists of the tag 1, a length of two bytes, and the text.
+            int constant = new String(copy, StandardCharsets.ISO_8859_1).indexOf("\1\0" + (char) name.length() + name);
+            if (constant >= 0) {
+                copy[constant + 3] = '_';
+            }
+        }
+        return PARSER.parse(copy);
     }
 
     /**
@@ -195,10 +196,18 @@ public final class ClassFile {
             throw new IOException("the class loader has no class file for " + type.getName());
         }
         try {
-            return new ClassFile(bytes);
-        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
+            return read(bytes);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | ClassCastException e) {
             throw new IOException(
                     "the class file of " + type.getName() + " is truncated or has an unsupported format", e);
+        }
+    }
+
+    private static ClassFile read(byte[] bytes) {
+        try {
+            return new ClassFile(bytes, List.of());
+        } catch (IllegalArgumentException _) {
+            return new ClassFile(bytes, VARIABLE_TABLES);
         }
     }
 
@@ -232,269 +241,99 @@ public final class ClassFile {
     }
 
     /** Returns whether the given method has code with attributes, such as line numbers. */
-    public boolean hasDebugTables(String nameAndDescriptor) {
-        Code code = codes.get(nameAndDescriptor);
-        return code != null && code.debug();
+    public synchronized boolean hasDebugTables(String nameAndDescriptor) {
+        CodeAttribute code = codes.get(nameAndDescriptor);
+        return code != null && !code.attributes().isEmpty();
+    }
+
+    /** Returns the names of the variables that are in scope at the first instruction of a method, by slot. */
+    synchronized Map<Integer, String> initialVariables(String nameAndDescriptor) {
+        return Stream.ofNullable(codes.get(nameAndDescriptor))
+                .flatMap(code -> code.findAttributes(Attributes.localVariableTable()).stream())
+                .flatMap(table -> table.localVariables().stream())
+                .filter(variable -> variable.startPc() == 0)
+                .collect(Collectors.toMap(
+                        LocalVariableInfo::slot, variable -> variable.name().stringValue(), (_, last) -> last));
     }
 
     /** Returns the elements that an annotation of a method sets. Reflection cannot tell them from the defaults. */
-    public Set<String> explicitElements(String nameAndDescriptor, Class<?> annotation) {
-        Integer offset = annotations.get(nameAndDescriptor);
-        if (offset != null) {
-            ByteBuffer at = in.duplicate().position(offset);
-            for (int left = at.getChar(); left > 0; left--) {
-                String type = texts[at.getChar()];
-                Set<String> names = readElements(at);
-                if (type.equals(annotation.descriptorString())) {
-                    return names;
-                }
-            }
-        }
-        return Set.of();
-    }
-
-    private Set<String> readElements(ByteBuffer at) {
-        Set<String> names = new HashSet<>();
-        for (int left = at.getChar(); left > 0; left--) {
-            names.add(texts[at.getChar()]);
-            // Skips the value (JVMS 4.7.16.1). The operand of an array is the number of values that follow.
-            for (int values = 1; values > 0; values--) {
-                int tag = at.get();
-                int operand = at.getChar();
-                switch (tag) {
-                    case '[' -> values += operand;
-                    case '@' -> readElements(at);
-                    case 'e' -> at.getChar();
-                    default -> {}
-                }
-            }
-        }
-        return names;
+    public synchronized Set<String> explicitElements(String nameAndDescriptor, Class<?> annotation) {
+        return model.methods().stream()
+                .filter(method -> signature(method).equals(nameAndDescriptor))
+                .flatMap(method -> method.findAttribute(Attributes.runtimeVisibleAnnotations()).stream())
+                .flatMap(attribute -> attribute.annotations().stream())
+                .filter(each -> each.className().equalsString(annotation.descriptorString()))
+                .flatMap(each -> each.elements().stream())
+                .map(element -> element.name().stringValue())
+                .collect(Collectors.toSet());
     }
 
     /** Returns the decoded code of a method. */
     public MethodBody body(String nameAndDescriptor) throws IOException {
-        MethodBody body = decoded.get(nameAndDescriptor);
-        if (body == null) {
-            Code code = codes.get(nameAndDescriptor);
-            if (code == null) {
-                throw new IOException(nameAndDescriptor + " has no code");
-            }
-            body = new CodeDecoder(this, in, code).decode();
-            decoded.put(nameAndDescriptor, body);
-        }
-        return body;
+        return decoded(nameAndDescriptor).body();
     }
 
-    @Nullable
-    Code code(String nameAndDescriptor) {
-        return codes.get(nameAndDescriptor);
+    synchronized DecodedMethod decoded(String nameAndDescriptor) throws IOException {
+        if (!codes.containsKey(nameAndDescriptor)) {
+            throw new IOException(nameAndDescriptor + " has no code");
+        }
+        try {
+            return decoded.computeIfAbsent(nameAndDescriptor, this::decode);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | ClassCastException e) {
+            throw new IOException("the code of " + nameAndDescriptor + " has an unsupported format", e);
+        }
+    }
+
+    private DecodedMethod decode(String method) {
+        try {
+            return new DecodedMethod(Objects.requireNonNull(codes.get(method)));
+        } catch (IllegalArgumentException _) {
+            return new DecodedMethod(Objects.requireNonNull(new ClassFile(bytes, OFFSET_TABLES).codes.get(method)));
+        }
+    }
+
+    /** Returns the JDK's model, for a caller that shares this file with no other thread. */
+    ClassModel model() {
+        return model;
+    }
+
+    /** Returns the name and the descriptor of a method. */
+    static String signature(MethodModel method) {
+        return method.methodName().stringValue() + method.methodType().stringValue();
     }
 
     long checksum() {
         CRC32C sum = new CRC32C();
-        sum.update(in.array());
+        sum.update(bytes);
         return sum.getValue();
     }
 
     /** Returns the binary names of the classes that the file names, in order. Fingerprints depend on this exact set. */
     public Set<String> references() {
         Set<String> names = new TreeSet<>();
-        for (int i = 1; i < constants.length; i++) {
-            if (tag(i) == UTF8) {
-                TYPE_IN_DESCRIPTOR
-                        .matcher(texts[i])
-                        .results()
-                        .forEach(type -> names.add(type.group(1).replace('/', '.')));
-            } else if (tag(i) == CLASS && !text(i).startsWith("[")) {
-                names.add(text(i).replace('/', '.'));
-            }
+        for (String text : texts) {
+            TYPE_IN_DESCRIPTOR.matcher(text).results().forEach(type -> names.add(type.group(1).replace('/', '.')));
         }
+        classes.stream().filter(name -> !name.startsWith("[")).forEach(name -> names.add(name.replace('/', '.')));
         return names;
     }
 
     /** Returns the string constants. */
     public List<String> strings() {
-        return IntStream.range(1, constants.length)
-                .filter(constant -> tag(constant) == STRING)
-                .mapToObj(this::text)
-                .toList();
+        return Collections.unmodifiableList(strings);
     }
 
     /** Returns the internal names in the {@code catch} clauses around a running call, innermost first. */
     public List<String> caughtAt(StackWalker.StackFrame frame) {
-        Code code = codes.get(frame.getMethodName() + frame.getDescriptor());
-        if (code == null) {
+        try {
+            DecodedMethod method = decoded(frame.getMethodName() + frame.getDescriptor());
+            List<Integer> positions = method.positions(frame);
+            return method.body().handlers().stream()
+                    .filter(handler -> handler.catches() && positions.stream().anyMatch(handler::covers))
+                    .map(MethodBody.Handler::caught)
+                    .toList();
+        } catch (IOException _) {
             return List.of();
-        }
-        int offset = frame.getByteCodeIndex();
-        Map.Entry<Integer, Integer> line = code.lines().floorEntry(offset);
-        // If the offset does not match the frame's line, search by line: an instrumenting agent moves instructions but
-        // keeps their line numbers.
-        List<Integer> offsets = line == null || line.getValue() == frame.getLineNumber()
-                ? List.of(offset)
-                : code.lines().entrySet().stream()
-                        .filter(entry -> entry.getValue() == frame.getLineNumber())
-                        .map(Map.Entry::getKey)
-                        .toList();
-        return code.handlers().stream()
-                .filter(handler -> handler.catches() && offsets.stream().anyMatch(handler::covers))
-                .map(MethodBody.Handler::caught)
-                .toList();
-    }
-
-    /** Returns a view of the file that is positioned just after the constant pool. */
-    ByteBuffer declaration() {
-        return in.duplicate().position(declaration);
-    }
-
-    /** Returns the offset in the file of each instruction of a method, and of the end of its code. */
-    List<Integer> offsets(String nameAndDescriptor) throws IOException {
-        Code code = codes.get(nameAndDescriptor);
-        return code == null ? List.of() : new CodeDecoder(this, in, code).offsets();
-    }
-
-    /** Returns the file offset just after the tag of a constant. */
-    int offset(int constant) {
-        return constants[constant];
-    }
-
-    /** Returns the text of a UTF-8 constant. */
-    String utf8(int constant) {
-        return texts[constant];
-    }
-
-    /** Returns the handle of the bootstrap method of a call site. */
-    int bootstrapHandle(int callSite) {
-        return bootstrapHandles.get(in.getChar(constants[callSite]));
-    }
-
-    int tag(int constant) {
-        return constants[constant] == 0 ? 0 : in.get(constants[constant] - 1);
-    }
-
-    /** Returns the text of a string constant, or the internal name of a class constant. */
-    String text(int constant) {
-        return texts[in.getChar(constants[constant])];
-    }
-
-    /** Returns the field, method or call site that a constant names. A call site has no owner. */
-    Use reference(int opcode, int constant) {
-        int at = constants[constant];
-        int nameAndType = constants[in.getChar(at + 2)];
-        String owner = tag(constant) == CALL_SITE ? "" : text(in.getChar(at));
-        return new Use(opcode, owner, texts[in.getChar(nameAndType)], texts[in.getChar(nameAndType + 2)]);
-    }
-
-    /** Returns the constants that the bootstrap method of a call site gets. */
-    int[] bootstrapArguments(int callSite) {
-        return bootstraps.get(in.getChar(constants[callSite]));
-    }
-
-    /** Returns the reference kind of a method handle (JVMS 5.4.3.5). */
-    int handleKind(int constant) {
-        return in.get(constants[constant]);
-    }
-
-    /** Returns the method behind a method handle; null if the constant is something else. */
-    @Nullable
-    Use handle(int opcode, int constant) {
-        // The lower kinds are fields.
-        return tag(constant) == METHOD_HANDLE && handleKind(constant) >= MethodHandleInfo.REF_invokeVirtual
-                ? reference(opcode, in.getChar(constants[constant] + 1))
-                : null;
-    }
-
-    private int u2() {
-        return in.getChar();
-    }
-
-    private void skip(int bytes) {
-        in.position(in.position() + bytes);
-    }
-
-    private void readConstants() throws IOException {
-        for (int i = 1; i < constants.length; i++) {
-            int tag = in.get() & 0xff;
-            constants[i] = in.position();
-            switch (tag) {
-                case UTF8 -> {
-                    texts[i] = new DataInputStream(new ByteArrayInputStream(in.array(), in.position(), in.remaining()))
-                            .readUTF();
-                    skip(u2());
-                }
-                case INTEGER, FLOAT, FIELD_REF, METHOD_REF, INTERFACE_METHOD_REF, NAME_AND_TYPE, DYNAMIC, CALL_SITE ->
-                    skip(4);
-                case LONG, DOUBLE -> {
-                    skip(8);
-                    i++;
-                }
-                case CLASS, STRING, METHOD_TYPE, MODULE, PACKAGE -> skip(2);
-                case METHOD_HANDLE -> skip(3);
-                default -> throw new IOException("unknown constant " + tag);
-            }
-        }
-    }
-
-    /** Reads the fields or the methods, which have the same layout. */
-    private void readMembers() {
-        for (int left = u2(); left > 0; left--) {
-            skip(2);
-            String member = texts[u2()];
-            String descriptor = texts[u2()];
-            readAttributes(name -> {
-                if (name.equals("ConstantValue")) {
-                    constantFields.add(member);
-                } else if (name.equals("Code")) {
-                    codes.put(member + descriptor, readCode());
-                } else if (name.equals("RuntimeVisibleAnnotations")) {
-                    annotations.put(member + descriptor, in.position());
-                }
-            });
-        }
-    }
-
-    /** Passes the name of each attribute to a reader, with the buffer positioned at the content. */
-    private void readAttributes(Consumer<String> reader) {
-        for (int left = u2(); left > 0; left--) {
-            String name = texts[u2()];
-            int end = in.getInt() + in.position();
-            reader.accept(name);
-            in.position(end);
-        }
-    }
-
-    private Code readCode() {
-        skip(4);
-        int length = in.getInt();
-        int start = in.position();
-        skip(length);
-        List<MethodBody.Handler> handlers = new ArrayList<>();
-        for (int left = u2(); left > 0; left--) {
-            handlers.add(new MethodBody.Handler(u2(), u2(), u2(), caught(u2())));
-        }
-        boolean debug = in.getChar(in.position()) > 0;
-        TreeMap<Integer, Integer> lines = new TreeMap<>();
-        readAttributes(name -> {
-            for (int left = name.equals("LineNumberTable") ? u2() : 0; left > 0; left--) {
-                lines.put(u2(), u2());
-            }
-        });
-        return new Code(start, start + length, handlers, lines, debug);
-    }
-
-    private String caught(int constant) {
-        return constant == 0 ? "" : text(constant);
-    }
-
-    private void readBootstraps() {
-        for (int left = u2(); left > 0; left--) {
-            bootstrapHandles.add(u2());
-            int[] arguments = new int[u2()];
-            for (int i = 0; i < arguments.length; i++) {
-                arguments[i] = u2();
-            }
-            bootstraps.add(arguments);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.muster.bytecode;
 import io.muster.bytecode.ClassFile.Use;
 import io.muster.bytecode.MethodBody.Instruction;
 import io.muster.bytecode.NormalizedClass.Part;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -116,7 +117,7 @@ final class ClosedCode {
         List<Instruction> code = initializer.bodies.getFirst().instructions();
         for (int i = 1; i < code.size(); i++) {
             Use store = code.get(i).use();
-            if (code.get(i).opcode() == Opcodes.PUTSTATIC
+            if (code.get(i).opcode() == Opcode.PUTSTATIC
                     && store != null
                     && store.name().equals(field.getName())) {
                 Use call = isJoin(code, i) ? null : code.get(i - 1).use();

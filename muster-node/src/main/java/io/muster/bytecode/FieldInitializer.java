@@ -2,11 +2,13 @@ package io.muster.bytecode;
 
 import io.muster.bytecode.MethodBody.Instruction;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.TypeKind;
+import java.lang.classfile.instruction.ConstantInstruction;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -25,13 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param uses the fields and methods that the expression names
  */
 public record FieldInitializer(@Nullable MethodHandle code, List<ClassFile.Use> uses) {
-    /** The values of the instructions from {@code iconst_m1} to {@code dconst_1}. */
-    private static final List<Number> CONSTANTS = List.of(-1, 0, 1, 2, 3, 4, 5, 0L, 1L, 0f, 1f, 2f, 0d, 1d);
-
     private static final FieldInitializer UNKNOWN = new FieldInitializer(null, List.of());
 
     /** An instruction without its position. {@code operand} is the constant or the member that it names. */
-    private record Step(int opcode, @Nullable Object operand) {}
+    private record Step(Opcode opcode, @Nullable Object operand) {}
 
     /** Returns the initializer of a field, or empty if it has none, or if the constructors disagree. */
     public static Optional<FieldInitializer> of(Field field) {
@@ -54,8 +53,8 @@ public record FieldInitializer(@Nullable MethodHandle code, List<ClassFile.Use> 
     /** Returns the expression that a constructor assigns first. It has no steps if it depends on a parameter. */
     private static Optional<List<Step>> firstAssignment(ClassFile file, String constructor, Field field)
             throws IOException {
-        MethodBody body = file.body(constructor);
-        List<Integer> offsets = file.offsets(constructor);
+        DecodedMethod code = file.decoded(constructor);
+        MethodBody body = code.body();
         String owner = field.getDeclaringClass().getName().replace('.', '/');
         List<Step> steps = new ArrayList<>();
         BitSet conditional = new BitSet();
@@ -64,43 +63,28 @@ public record FieldInitializer(@Nullable MethodHandle code, List<ClassFile.Use> 
             Instruction next = body.instructions().get(i);
             ClassFile.Use use = next.use();
             if (use != null
-                    && use.opcode() == Opcodes.PUTFIELD
+                    && use.opcode() == Opcode.PUTFIELD
                     && use.owner().equals(owner)
                     && use.name().equals(field.getName())) {
                 return Optional.of(variable == 0 && !conditional.get(i) ? steps : List.of());
             }
-            if (next.opcode() >= Opcodes.ILOAD && next.opcode() <= Opcodes.ALOAD) {
+            if (next.is(Opcode.Kind.LOAD)) {
                 variable = next.operand();
                 steps.clear();
             } else if (next.successors().size() > 1) {
                 conditional.or(body.controlledBy(i));
             }
-            steps.add(new Step(next.opcode(), use != null ? use : constant(file, next, offsets.get(i))));
+            steps.add(new Step(next.opcode(), use != null ? use : constant(code, i)));
         }
         return Optional.empty();
     }
 
-    private static @Nullable Object constant(ClassFile file, Instruction instruction, int offset) {
-        ByteBuffer bytes = file.declaration();
-        int opcode = instruction.opcode();
-        return switch (opcode) {
-            case Opcodes.BIPUSH -> Integer.valueOf(bytes.get(offset + 1));
-            case Opcodes.SIPUSH -> Integer.valueOf(bytes.getShort(offset + 1));
-            case Opcodes.LDC, Opcodes.LDC_W, Opcodes.LDC2_W -> {
-                int index = opcode == Opcodes.LDC ? instruction.operand() : bytes.getChar(offset + 1);
-                yield switch (file.tag(index)) {
-                    case ClassFile.INTEGER -> bytes.getInt(file.offset(index));
-                    case ClassFile.LONG -> bytes.getLong(file.offset(index));
-                    case ClassFile.FLOAT -> bytes.getFloat(file.offset(index));
-                    case ClassFile.DOUBLE -> bytes.getDouble(file.offset(index));
-                    default -> instruction.constant();
-                };
-            }
-            default ->
-                opcode >= Opcodes.ICONST_M1 && opcode <= Opcodes.DCONST_1
-                        ? CONSTANTS.get(opcode - Opcodes.ICONST_M1)
-                        : null;
-        };
+    private static @Nullable Object constant(DecodedMethod code, int index) {
+        return code.parsed(index) instanceof ConstantInstruction load
+                        && load.typeKind() != TypeKind.REFERENCE
+                        && load.constantValue() instanceof Number number
+                ? number
+                : code.body().instructions().get(index).constant();
     }
 
     /** Skips the first step, which loads {@code this}. An expression that needs it thus finds the stack empty. */
@@ -110,7 +94,7 @@ public record FieldInitializer(@Nullable MethodHandle code, List<ClassFile.Use> 
         List<ClassFile.Use> uses = new ArrayList<>();
         for (int i = 1; i < steps.size(); i++) {
             Step step = steps.get(i);
-            if (step.opcode == Opcodes.NEW && steps.get(i + 1).opcode == Opcodes.DUP) {
+            if (step.opcode == Opcode.NEW && steps.get(i + 1).opcode == Opcode.DUP) {
                 // The handle of the constructor creates the object.
                 i++;
             } else if (step.operand instanceof ClassFile.Use use) {
@@ -125,9 +109,9 @@ public record FieldInitializer(@Nullable MethodHandle code, List<ClassFile.Use> 
                 stack.push(MethodHandles.constant(
                         Object.class,
                         named.isClass() ? lookup.findClass(named.text().replace('/', '.')) : named.text()));
-            } else if (step.operand != null || step.opcode == Opcodes.ACONST_NULL) {
+            } else if (step.operand != null || step.opcode == Opcode.ACONST_NULL) {
                 stack.push(MethodHandles.constant(Object.class, step.operand));
-            } else if (step.opcode != Opcodes.CHECKCAST) {
+            } else if (step.opcode != Opcode.CHECKCAST) {
                 return UNKNOWN;
             }
         }
@@ -142,11 +126,11 @@ public record FieldInitializer(@Nullable MethodHandle code, List<ClassFile.Use> 
             throws ReflectiveOperationException {
         Class<?> owner = lookup.findClass(use.owner().replace('/', '.'));
         MethodType type = MethodType.fromMethodDescriptorString(
-                (use.opcode() == Opcodes.GETSTATIC ? "()" : "") + use.descriptor(),
+                (use.opcode() == Opcode.GETSTATIC ? "()" : "") + use.descriptor(),
                 lookup.lookupClass().getClassLoader());
         return switch (use.opcode()) {
-            case Opcodes.GETSTATIC -> lookup.findStaticGetter(owner, use.name(), type.returnType());
-            case Opcodes.INVOKESTATIC -> lookup.findStatic(owner, use.name(), type);
+            case GETSTATIC -> lookup.findStaticGetter(owner, use.name(), type.returnType());
+            case INVOKESTATIC -> lookup.findStatic(owner, use.name(), type);
             default ->
                 use.name().equals("<init>")
                         ? lookup.findConstructor(owner, type)

@@ -4,6 +4,7 @@ import io.muster.bytecode.ClassFile.Use;
 import io.muster.bytecode.MethodBody.Instruction;
 import io.muster.bytecode.NormalizedClass.Part;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -58,7 +59,7 @@ final class FieldSetup {
                         // A call from another bean goes through the log, so the write gets only its arguments.
                         .filter(owner -> !classes.isReplicated(owner)
                                 || owner.isAssignableFrom(type)
-                                || part.uses(Opcodes.INVOKESTATIC).stream()
+                                || part.uses(Opcode.INVOKESTATIC).stream()
                                         .anyMatch(each -> each.method().equals(call.method())))
                         .flatMap(owner -> Declarations.hierarchy(owner).stream())
                         .filter(owner ->
@@ -74,13 +75,12 @@ final class FieldSetup {
         // Without branches and variables, the instruction before a store shows all that the value depends on.
         boolean plain = direct
                 && code.stream()
-                        .noneMatch(each -> each.successors().size() > 1
-                                || (each.opcode() >= Opcodes.ISTORE && each.opcode() <= Opcodes.ASTORE));
+                        .noneMatch(each -> each.successors().size() > 1 || each.is(Opcode.Kind.STORE));
         for (int i = 0; i < code.size(); i++) {
             Use use = code.get(i).use();
-            int opcode = code.get(i).opcode();
-            boolean stores = opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC;
-            boolean loads = opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC;
+            Opcode opcode = code.get(i).opcode();
+            boolean stores = opcode == Opcode.PUTFIELD || opcode == Opcode.PUTSTATIC;
+            boolean loads = opcode == Opcode.GETFIELD || opcode == Opcode.GETSTATIC;
             if (stores && plain && isFixed(code.get(i - 1))) {
                 continue;
             }
@@ -97,7 +97,8 @@ final class FieldSetup {
     /** Returns whether an instruction yields a constant or an empty collection. */
     private static boolean isFixed(Instruction instruction) {
         Use call = instruction.use();
-        return instruction.opcode() < Opcodes.ILOAD
+        return instruction.is(Opcode.Kind.CONSTANT)
+                || instruction.is(Opcode.Kind.NOP)
                 || (call != null
                         && call.owner().startsWith("java/util/")
                         && call.method().equals("<init>()V"));
@@ -105,7 +106,7 @@ final class FieldSetup {
 
     /** Returns the parameter that an instruction loads, or else the initializer. */
     private static AnnotatedElement source(Executable initializer, Instruction load) {
-        if (load.opcode() >= Opcodes.ILOAD && load.opcode() <= Opcodes.ALOAD) {
+        if (load.is(Opcode.Kind.LOAD)) {
             int slot = Modifier.isStatic(initializer.getModifiers()) ? 0 : 1;
             for (Parameter parameter : initializer.getParameters()) {
                 if (slot == load.operand()) {

@@ -3,6 +3,7 @@ package io.muster.bytecode;
 import io.muster.bytecode.ClassFile.Use;
 import io.muster.bytecode.MethodBody.Instruction;
 import io.muster.bytecode.NormalizedClass.Part;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -42,8 +43,8 @@ public final class InputNames {
 
     private static final Pattern PART_OF_NAME = Pattern.compile("(?=.*[A-Za-z])(?=.*[./_-])\\S{2,200}");
 
-    /** The highest opcode that only pushes a constant or a variable (JVMS 7). */
-    private static final int LAST_PUSH = Opcodes.ALOAD_3;
+    /** The kinds of instructions that take nothing from the stack and have no other effect. */
+    private static final Set<Opcode.Kind> PLAIN = Set.of(Opcode.Kind.NOP, Opcode.Kind.CONSTANT, Opcode.Kind.LOAD);
 
     private final Set<String> texts = new HashSet<>();
     private final Set<String> files = new HashSet<>();
@@ -214,8 +215,8 @@ public final class InputNames {
 
     private static Optional<String> firstArgument(List<Instruction> code, int call, int count) {
         for (int i = call; i > call - count; i--) {
-            int opcode = code.get(i - 1).opcode();
-            if (ClosedCode.isJoin(code, i) || (opcode > LAST_PUSH && opcode != Opcodes.GETSTATIC)) {
+            Opcode opcode = code.get(i - 1).opcode();
+            if (ClosedCode.isJoin(code, i) || (!PLAIN.contains(opcode.kind()) && opcode != Opcode.GETSTATIC)) {
                 return Optional.empty();
             }
         }

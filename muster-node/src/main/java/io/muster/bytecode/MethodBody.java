@@ -1,5 +1,6 @@
 package io.muster.bytecode;
 
+import java.lang.classfile.Opcode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -20,7 +21,7 @@ public final class MethodBody {
      * One instruction.
      *
      * @param opcode the opcode; short and wide forms of loads and stores are replaced by the general form
-     * @param operand the local variable, or the dimensions of a new array
+     * @param operand the variable that it loads, stores or increments, the dimensions of a new array, or 0
      * @param use the field, method, class or call site that it refers to
      * @param lambda the method that implements the lambda it creates; the opcode is {@code new} for a constructor
      * @param constant the string or class that it loads
@@ -29,14 +30,19 @@ public final class MethodBody {
      * @param line its line in the source file, or 0 if the class file has no line numbers
      */
     public record Instruction(
-            int opcode,
+            Opcode opcode,
             int operand,
             ClassFile.@Nullable Use use,
             ClassFile.@Nullable Use lambda,
             @Nullable Constant constant,
             List<Integer> successors,
             String cast,
-            int line) {}
+            int line) {
+        /** Returns whether the opcode is of a kind. */
+        public boolean is(Opcode.Kind kind) {
+            return opcode.kind() == kind;
+        }
+    }
 
     /** A string constant, or the internal name of a class literal. */
     public record Constant(boolean isClass, String text) {}
@@ -123,7 +129,7 @@ public final class MethodBody {
             changed = false;
             for (int i = count - 1; i >= 0; i--) {
                 Instruction instruction = instructions.get(i);
-                boolean returns = instruction.successors().isEmpty() && instruction.opcode() != Opcodes.ATHROW;
+                boolean returns = instruction.successors().isEmpty() && instruction.opcode() != Opcode.ATHROW;
                 BitSet next = returns ? new BitSet() : all(count);
                 instruction.successors().forEach(successor -> next.and(sets.get(successor)));
                 next.set(i);

@@ -4,6 +4,7 @@ import io.muster.bytecode.ClassFile.Use;
 import io.muster.bytecode.NormalizedClass.Part;
 import java.io.IOException;
 import java.lang.annotation.AnnotationFormatError;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -235,7 +236,7 @@ public final class MethodFingerprints {
                 addMethod(owner, member.method(), step);
             }
         }
-        for (Use read : part.uses(Opcodes.GETFIELD, Opcodes.GETSTATIC)) {
+        for (Use read : part.uses(Opcode.GETFIELD, Opcode.GETSTATIC)) {
             Field field = Declarations.field(read, type).orElse(null);
             step.opens |= field == null || !mayRead(field);
         }
@@ -280,7 +281,7 @@ public final class MethodFingerprints {
                 && (field.getModifiers() & (Modifier.FINAL | Modifier.PRIVATE)) != 0
                 && classes.normalized(field.getDeclaringClass()).methods().entrySet().stream()
                         .filter(method -> !allowed.contains(method.getKey()))
-                        .flatMap(method -> method.getValue().uses(Opcodes.PUTFIELD).stream())
+                        .flatMap(method -> method.getValue().uses(Opcode.PUTFIELD).stream())
                         .noneMatch(store -> store.name().equals(field.getName()));
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.bytecode;
 
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.util.List;
@@ -24,9 +25,9 @@ public final class Monitors {
                 List<ClassFile.Use> uses = ClassFile.of(owner).uses(Classes.signature(constructor));
                 // Look for three consecutive uses: the instantiation, the constructor call and the assignment.
                 for (int i = 2; i < uses.size(); i++) {
-                    if (uses.get(i).opcode() == Opcodes.PUTFIELD
+                    if (uses.get(i).opcode() == Opcode.PUTFIELD
                             && uses.get(i).name().equals(field.getName())) {
-                        return uses.get(i - 2).opcode() == Opcodes.NEW
+                        return uses.get(i - 2).opcode() == Opcode.NEW
                                 && uses.get(i - 2).owner().equals("java/lang/Object");
                     }
                 }

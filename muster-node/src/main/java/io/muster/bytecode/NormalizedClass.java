@@ -2,7 +2,52 @@ package io.muster.bytecode;
 
 import io.muster.bytecode.ClassFile.Use;
 import java.io.IOException;
-import java.nio.BufferUnderflowException;
+import java.lang.classfile.Annotation;
+import java.lang.classfile.AnnotationElement;
+import java.lang.classfile.AnnotationValue;
+import java.lang.classfile.Attribute;
+import java.lang.classfile.AttributedElement;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.FieldModel;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.TypeAnnotation;
+import java.lang.classfile.TypeAnnotation.FormalParameterTarget;
+import java.lang.classfile.TypeAnnotation.SupertypeTarget;
+import java.lang.classfile.TypeAnnotation.ThrowsTarget;
+import java.lang.classfile.TypeAnnotation.TypeParameterBoundTarget;
+import java.lang.classfile.TypeAnnotation.TypeParameterTarget;
+import java.lang.classfile.attribute.AnnotationDefaultAttribute;
+import java.lang.classfile.attribute.ConstantValueAttribute;
+import java.lang.classfile.attribute.ExceptionsAttribute;
+import java.lang.classfile.attribute.MethodParameterInfo;
+import java.lang.classfile.attribute.MethodParametersAttribute;
+import java.lang.classfile.attribute.PermittedSubclassesAttribute;
+import java.lang.classfile.attribute.RecordAttribute;
+import java.lang.classfile.attribute.RecordComponentInfo;
+import java.lang.classfile.attribute.RuntimeVisibleAnnotationsAttribute;
+import java.lang.classfile.attribute.RuntimeVisibleParameterAnnotationsAttribute;
+import java.lang.classfile.attribute.RuntimeVisibleTypeAnnotationsAttribute;
+import java.lang.classfile.attribute.SignatureAttribute;
+import java.lang.classfile.constantpool.AnnotationConstantValueEntry;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.DoubleEntry;
+import java.lang.classfile.constantpool.DynamicConstantPoolEntry;
+import java.lang.classfile.constantpool.FloatEntry;
+import java.lang.classfile.constantpool.IntegerEntry;
+import java.lang.classfile.constantpool.LongEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.constantpool.MethodTypeEntry;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.StringEntry;
+import java.lang.classfile.constantpool.Utf8Entry;
+import java.lang.classfile.instruction.BranchInstruction;
+import java.lang.classfile.instruction.LookupSwitchInstruction;
+import java.lang.classfile.instruction.NewMultiArrayInstruction;
+import java.lang.classfile.instruction.TableSwitchInstruction;
+import java.lang.reflect.AccessFlag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +59,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A class file that is divided into its declaration and its methods. The hash of a part does not depend on debug
@@ -22,12 +68,11 @@ import java.util.regex.Pattern;
  */
 final class NormalizedClass {
     private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L([^;<>():.\\[]+)[;<]");
-    private static final int SYNTHETIC = 0x1000;
 
     private final ClassFile file;
     private final String className;
-    /** The offset of each lambda by name and descriptor. A lambda is absent while it is being read. */
-    private final Map<String, Integer> lambdas = new HashMap<>();
+    /** The lambdas by name and descriptor. A lambda is absent while it is being read. */
+    private final Map<String, MethodModel> lambdas = new HashMap<>();
 
     private final Map<String, Part> methods = new TreeMap<>();
     private final Part declaration = new Part();
@@ -44,8 +89,8 @@ final class NormalizedClass {
         long hash;
 
         /** Returns the fields or methods that the instructions with some opcodes name. */
-        List<Use> uses(Integer... opcodes) {
-            List<Integer> wanted = List.of(opcodes);
+        List<Use> uses(Opcode... opcodes) {
+            List<Opcode> wanted = List.of(opcodes);
             return bodies.stream()
                     .flatMap(body -> body.instructions().stream())
                     .filter(instruction -> wanted.contains(instruction.opcode()))
@@ -63,6 +108,16 @@ final class NormalizedClass {
             hash = Hashes.of(text, hash);
         }
 
+        /** Adds the size of a list, and returns the list. */
+        private <T> List<T> counted(List<T> list) {
+            add(list.size());
+            return list;
+        }
+
+        private void addSignature(Utf8Entry signature) {
+            addSignature(signature.stringValue());
+        }
+
         private void addSignature(String signature) {
             add(signature);
             TYPE_IN_SIGNATURE.matcher(signature).results().forEach(type -> types.add(type.group(1)));
@@ -71,28 +126,24 @@ final class NormalizedClass {
 
     private NormalizedClass(ClassFile file) throws IOException {
         this.file = file;
-        ByteBuffer in = file.declaration();
-        declaration.add(in.getChar());
-        className = file.text(in.getChar());
+        ClassModel model = file.model();
+        declaration.add(model.flags().flagsMask());
+        className = model.thisClass().asInternalName();
         declaration.add(className);
-        constant(in.getChar(), declaration);
-        constants(in, declaration);
-        for (int left = in.getChar(); left > 0; left--) {
-            declaration.add(in.getChar());
-            field(in, declaration);
+        constant(model.superclass().orElse(null), declaration);
+        constants(declaration.counted(model.interfaces()), declaration);
+        for (FieldModel field : model.fields()) {
+            declaration.add(field.flags().flagsMask());
+            field(field.fieldName(), field.fieldType(), field, declaration);
         }
-        Map<String, Integer> named = new HashMap<>();
-        for (int left = in.getChar(); left > 0; left--) {
-            int start = in.position();
-            boolean synthetic = (in.getChar() & SYNTHETIC) != 0;
-            String method = file.utf8(in.getChar()) + file.utf8(in.getChar());
-            (synthetic && method.startsWith("lambda$") ? lambdas : named).put(method, start);
-            for (int attributes = in.getChar(); attributes > 0; attributes--) {
-                in.position(in.position() + 6 + in.getInt(in.position() + 2));
-            }
+        Map<String, MethodModel> named = new HashMap<>();
+        for (MethodModel method : model.methods()) {
+            String name = ClassFile.signature(method);
+            boolean isLambda = method.flags().has(AccessFlag.SYNTHETIC) && name.startsWith("lambda$");
+            (isLambda ? lambdas : named).put(name, method);
         }
-        attributes(in, declaration);
-        for (Map.Entry<String, Integer> method : named.entrySet()) {
+        attributes(model, declaration);
+        for (Map.Entry<String, MethodModel> method : named.entrySet()) {
             Part part = new Part();
             part.add(className + "." + method.getKey());
             method(method.getValue(), part);
@@ -108,7 +159,7 @@ final class NormalizedClass {
     static NormalizedClass of(Class<?> type) throws IOException {
         try {
             return new NormalizedClass(ClassFile.of(type));
-        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | ClassCastException e) {
             throw new IOException("the class file of " + type.getName() + " has an unsupported format", e);
         }
     }
@@ -123,72 +174,46 @@ final class NormalizedClass {
         return methods;
     }
 
-    private void field(ByteBuffer in, Part part) throws IOException {
-        part.add(file.utf8(in.getChar()));
-        part.addSignature(file.utf8(in.getChar()));
-        attributes(in, part);
+    private void field(Utf8Entry name, Utf8Entry type, AttributedElement field, Part part) throws IOException {
+        part.add(name.stringValue());
+        part.addSignature(type);
+        attributes(field, part);
     }
 
-    private void method(int offset, Part part) throws IOException {
-        ByteBuffer in = file.declaration().position(offset);
-        part.add(in.getChar());
-        String name = file.utf8(in.getChar());
-        String descriptor = file.utf8(in.getChar());
-        part.addSignature(descriptor);
+    private void method(MethodModel method, Part part) throws IOException {
+        String name = ClassFile.signature(method);
+        part.add(method.flags().flagsMask());
+        part.addSignature(method.methodType());
         if (!name.startsWith("lambda$")) {
-            attributes(in, part);
+            attributes(method, part);
         }
-        if (file.methods().contains(name + descriptor)) {
-            code(name + descriptor, in, part);
+        if (file.methods().contains(name)) {
+            code(file.decoded(name), part);
         }
     }
 
     /** Hashes positions as instruction numbers, because the size of {@code ldc} depends on the constant pool. */
-    private void code(String method, ByteBuffer in, Part part) throws IOException {
-        MethodBody body = file.body(method);
+    private void code(DecodedMethod code, Part part) throws IOException {
+        MethodBody body = code.body();
         part.bodies.add(body);
-        List<Integer> offsets = file.offsets(method);
-        for (int i = 0; i < offsets.size() - 1; i++) {
-            int at = offsets.get(i);
-            int end = offsets.get(i + 1);
-            int opcode = in.get(at) & 0xff;
-            part.add(opcode == Opcodes.LDC_W ? Opcodes.LDC : opcode);
+        for (int i = 0; i < body.instructions().size(); i++) {
+            Instruction instruction = code.parsed(i);
+            ByteBuffer bytes = code.bytes(i);
+            int opcode = bytes.get() & 0xff;
+            part.add(instruction.opcode() == Opcode.LDC_W ? Opcode.LDC.bytecode() : opcode);
             part.add(body.instructions().get(i).successors().toString());
-            int padded = at + 4 - ((at - offsets.getFirst()) & 3);
-            switch (opcode) {
-                case Opcodes.LDC -> constant(in.get(at + 1) & 0xff, part);
-                case Opcodes.LDC_W,
-                        Opcodes.LDC2_W,
-                        Opcodes.GETSTATIC,
-                        Opcodes.PUTSTATIC,
-                        Opcodes.GETFIELD,
-                        Opcodes.PUTFIELD,
-                        Opcodes.INVOKEVIRTUAL,
-                        Opcodes.INVOKESPECIAL,
-                        Opcodes.INVOKESTATIC,
-                        Opcodes.INVOKEINTERFACE,
-                        Opcodes.INVOKEDYNAMIC,
-                        Opcodes.NEW,
-                        Opcodes.ANEWARRAY,
-                        Opcodes.CHECKCAST,
-                        Opcodes.INSTANCEOF,
-                        Opcodes.MULTIANEWARRAY -> {
-                    constant(in.getChar(at + 1), part);
-                    if (opcode == Opcodes.MULTIANEWARRAY) {
-                        part.add(in.get(at + 3));
-                    }
-                }
-                case Opcodes.TABLESWITCH -> part.add(in.getInt(padded + 4));
-                case Opcodes.LOOKUPSWITCH -> {
-                    for (int key = padded + 8; key < end; key += 8) {
-                        part.add(in.getInt(key));
-                    }
-                }
+            PoolEntry entry = DecodedMethod.entry(instruction);
+            if (entry != null) {
+                constant(entry, part);
+            }
+            switch (instruction) {
+                case NewMultiArrayInstruction array -> part.add((byte) array.dimensions());
+                case TableSwitchInstruction table -> part.add(table.lowValue());
+                case LookupSwitchInstruction lookup -> lookup.cases().forEach(each -> part.add(each.caseValue()));
+                case BranchInstruction _ -> {}
                 default -> {
-                    boolean jump = (opcode >= Opcodes.IFEQ && opcode <= Opcodes.GOTO)
-                            || (opcode >= Opcodes.IFNULL && opcode <= Opcodes.GOTO_W);
-                    for (int operand = at + 1; operand < end && !jump; operand++) {
-                        part.add(in.get(operand));
+                    while (entry == null && bytes.hasRemaining()) {
+                        part.add(bytes.get());
                     }
                 }
             }
@@ -200,153 +225,144 @@ final class NormalizedClass {
     }
 
     /** Hashes the value of a constant instead of its index. */
-    private void constant(int index, Part part) throws IOException {
-        int tag = file.tag(index);
-        ByteBuffer value = file.declaration().position(file.offset(index));
-        part.add(tag);
-        switch (tag) {
-            case ClassFile.UTF8, ClassFile.STRING -> {
-                String text = tag == ClassFile.UTF8 ? file.utf8(index) : file.text(index);
-                part.add(text);
-                part.strings.add(text);
+    private void constant(@Nullable PoolEntry entry, Part part) throws IOException {
+        part.add(entry == null ? 0 : entry.tag());
+        switch (entry) {
+            case AnnotationConstantValueEntry plain -> value(plain, part);
+            case StringEntry text -> value(text.utf8(), part);
+            case ClassEntry type -> part.addSignature(ClassFile.Descriptor.ofClass(type.asInternalName()));
+            case MemberRefEntry member -> member(member, part);
+            case MethodHandleEntry handle -> {
+                part.add(handle.kind());
+                constant(handle.reference(), part);
             }
-            case ClassFile.INTEGER, ClassFile.FLOAT -> part.add(value.getInt());
-            case ClassFile.LONG, ClassFile.DOUBLE -> part.add(value.getLong());
-            case ClassFile.CLASS -> {
-                String name = file.text(index);
-                part.addSignature(name.startsWith("[") ? name : "L" + name + ";");
-            }
-            case ClassFile.FIELD_REF, ClassFile.METHOD_REF, ClassFile.INTERFACE_METHOD_REF ->
-                member(index, value.getChar(), part);
-            case ClassFile.METHOD_HANDLE -> {
-                part.add(value.get());
-                constant(value.getChar(), part);
-            }
-            case ClassFile.METHOD_TYPE -> part.addSignature(file.text(index));
-            case ClassFile.DYNAMIC, ClassFile.CALL_SITE -> callSite(index, value.getChar(value.position() + 2), part);
-            default -> {}
+            case MethodTypeEntry type -> part.addSignature(type.descriptor());
+            case DynamicConstantPoolEntry site -> callSite(site, part);
+            case null, default -> {}
         }
     }
 
-    private void member(int index, int owner, Part part) throws IOException {
-        Use member = file.reference(0, index);
-        Integer lambda = member.owner().equals(className) ? lambdas.remove(member.method()) : null;
+    private static void value(AnnotationConstantValueEntry entry, Part part) {
+        switch (entry) {
+            case Utf8Entry text -> {
+                part.add(text.stringValue());
+                part.strings.add(text.stringValue());
+            }
+            case IntegerEntry number -> part.add(number.intValue());
+            case FloatEntry number -> part.add(Float.floatToRawIntBits(number.floatValue()));
+            case LongEntry number -> part.add(number.longValue());
+            case DoubleEntry number -> part.add(Double.doubleToRawLongBits(number.doubleValue()));
+        }
+    }
+
+    private void member(MemberRefEntry entry, Part part) throws IOException {
+        Use member = Use.of(Opcode.NOP, entry);
+        MethodModel lambda = member.owner().equals(className) ? lambdas.remove(member.method()) : null;
         if (lambda != null) {
             method(lambda, part);
             lambdas.put(member.method(), lambda);
         } else {
-            constant(owner, part);
+            constant(entry.owner(), part);
             part.add(member.name());
             part.addSignature(member.descriptor());
             part.members.add(member);
         }
     }
 
-    private void callSite(int index, int nameAndType, Part part) throws IOException {
-        ByteBuffer names = file.declaration().position(file.offset(nameAndType));
-        part.add(file.utf8(names.getChar()));
-        part.addSignature(file.utf8(names.getChar()));
+    private void callSite(DynamicConstantPoolEntry site, Part part) throws IOException {
+        part.add(site.name().stringValue());
+        part.addSignature(site.type());
         // Use a separate part: the JVM calls the bootstrap method, so its Lookup parameter is no sign of reflection.
         Part bootstrap = new Part();
-        constant(file.bootstrapHandle(index), bootstrap);
+        constant(site.bootstrap().bootstrapMethod(), bootstrap);
         part.add(bootstrap.hash);
         bootstrap.members.forEach(method -> part.types.add(method.owner()));
-        for (int argument : file.bootstrapArguments(index)) {
-            constant(argument, part);
-        }
+        constants(site.bootstrap().arguments(), part);
     }
 
-    private void constants(ByteBuffer in, Part part) throws IOException {
-        for (int left = count(in, part); left > 0; left--) {
-            constant(in.getChar(), part);
+    private void constants(List<? extends PoolEntry> entries, Part part) throws IOException {
+        for (PoolEntry entry : entries) {
+            constant(entry, part);
         }
-    }
-
-    private static int count(ByteBuffer in, Part part) {
-        int count = in.getChar();
-        part.add(count);
-        return count;
     }
 
     /**
      * Hashes the attributes that reflection shows, except the lists of nested classes, which change with unrelated
      * methods.
      */
-    private void attributes(ByteBuffer in, Part part) throws IOException {
-        for (int attributes = in.getChar(); attributes > 0; attributes--) {
-            String name = file.utf8(in.getChar());
-            int end = in.getInt() + in.position();
-            switch (name) {
-                case "ConstantValue" -> constant(in.getChar(), part);
-                case "Signature" -> part.addSignature(file.utf8(in.getChar()));
-                case "Exceptions", "PermittedSubclasses" -> constants(in, part);
-                case "AnnotationDefault" -> annotationValue(in, part);
-                case "RuntimeVisibleAnnotations" -> annotations(in, part, false);
-                case "RuntimeVisibleTypeAnnotations" -> annotations(in, part, true);
-                case "RuntimeVisibleParameterAnnotations" -> {
-                    for (int left = in.get() & 0xff; left > 0; left--) {
-                        annotations(in, part, false);
+    private void attributes(AttributedElement element, Part part) throws IOException {
+        for (Attribute<?> attribute : element.attributes()) {
+            switch (attribute) {
+                case ConstantValueAttribute value -> constant(value.constant(), part);
+                case SignatureAttribute generic -> part.addSignature(generic.signature());
+                case ExceptionsAttribute thrown -> constants(part.counted(thrown.exceptions()), part);
+                case PermittedSubclassesAttribute all -> constants(part.counted(all.permittedSubclasses()), part);
+                case AnnotationDefaultAttribute value -> annotationValue(value.defaultValue(), part);
+                case RuntimeVisibleAnnotationsAttribute all -> annotations(all.annotations(), part);
+                case RuntimeVisibleTypeAnnotationsAttribute all ->
+                    part.counted(all.annotations()).forEach(each -> typeAnnotation(each, part));
+                case RuntimeVisibleParameterAnnotationsAttribute all ->
+                    all.parameterAnnotations().forEach(each -> annotations(each, part));
+                case MethodParametersAttribute all -> {
+                    for (MethodParameterInfo parameter : all.parameters()) {
+                        constant(parameter.name().orElse(null), part);
                     }
                 }
-                case "MethodParameters" -> {
-                    for (in.get(); in.position() < end; in.getChar()) {
-                        constant(in.getChar(), part);
-                    }
-                }
-                case "Record" -> {
-                    for (int left = count(in, part); left > 0; left--) {
-                        field(in, part);
+                case RecordAttribute all -> {
+                    for (RecordComponentInfo component : part.counted(all.components())) {
+                        field(component.name(), component.descriptor(), component, part);
                     }
                 }
                 default -> {}
             }
-            in.position(end);
         }
     }
 
-    private void annotations(ByteBuffer in, Part part, boolean onTypes) throws IOException {
-        for (int left = count(in, part); left > 0; left--) {
-            if (onTypes) {
-                typeAnnotationTarget(in, part);
-            }
-            annotation(in, part);
-        }
+    private static void annotations(List<Annotation> annotations, Part part) {
+        part.counted(annotations).forEach(each -> annotation(each, part));
     }
 
-    /** Reads the target and the path of an annotation outside code (JVMS 4.7.20). */
-    private static void typeAnnotationTarget(ByteBuffer in, Part part) {
-        int target =
-                switch (in.get(in.position())) {
-                    case 0x13, 0x14, 0x15 -> 1;
-                    case 0x00, 0x01, 0x16 -> 2;
-                    default -> 3;
+    /** Hashes the target and the path of an annotation outside code as the signed bytes of JVMS 4.7.20. */
+    private static void typeAnnotation(TypeAnnotation annotation, Part part) {
+        part.add(annotation.targetInfo().targetType().targetTypeValue());
+        List<Integer> target =
+                switch (annotation.targetInfo()) {
+                    case TypeParameterTarget at -> List.of(at.typeParameterIndex());
+                    case FormalParameterTarget at -> List.of(at.formalParameterIndex());
+                    case SupertypeTarget at -> List.of(at.supertypeIndex() >> 8, at.supertypeIndex());
+                    case ThrowsTarget at -> List.of(at.throwsTargetIndex() >> 8, at.throwsTargetIndex());
+                    case TypeParameterBoundTarget at -> List.of(at.typeParameterIndex(), at.boundIndex());
+                    default -> List.of();
                 };
-        for (int left = target + 1 + 2 * (in.get(in.position() + target) & 0xff); left > 0; left--) {
-            part.add(in.get());
+        target.forEach(each -> part.add(each.byteValue()));
+        part.add((byte) annotation.targetPath().size());
+        for (TypeAnnotation.TypePathComponent step : annotation.targetPath()) {
+            part.add(step.typePathKind().tag());
+            part.add((byte) step.typeArgumentIndex());
+        }
+        annotation(annotation.annotation(), part);
+    }
+
+    private static void annotation(Annotation annotation, Part part) {
+        part.addSignature(annotation.className());
+        for (AnnotationElement element : part.counted(annotation.elements())) {
+            part.add(element.name().stringValue());
+            annotationValue(element.value(), part);
         }
     }
 
-    private void annotation(ByteBuffer in, Part part) throws IOException {
-        part.addSignature(file.utf8(in.getChar()));
-        for (int left = count(in, part); left > 0; left--) {
-            part.add(file.utf8(in.getChar()));
-            annotationValue(in, part);
-        }
-    }
-
-    private void annotationValue(ByteBuffer in, Part part) throws IOException {
-        int kind = in.get();
-        part.add(kind);
-        switch (kind) {
-            case 'c' -> part.addSignature(file.utf8(in.getChar()));
-            case 'e' -> part.addSignature(file.utf8(in.getChar()) + file.utf8(in.getChar()));
-            case '@' -> annotation(in, part);
-            case '[' -> {
-                for (int left = count(in, part); left > 0; left--) {
-                    annotationValue(in, part);
-                }
+    private static void annotationValue(AnnotationValue value, Part part) {
+        part.add(value.tag());
+        switch (value) {
+            case AnnotationValue.OfClass type -> part.addSignature(type.className());
+            case AnnotationValue.OfEnum named ->
+                part.addSignature(named.className().stringValue() + named.constantName().stringValue());
+            case AnnotationValue.OfAnnotation nested -> annotation(nested.annotation(), part);
+            case AnnotationValue.OfArray all -> part.counted(all.values()).forEach(each -> annotationValue(each, part));
+            case AnnotationValue.OfConstant plain -> {
+                part.add(plain.constant().tag());
+                value(plain.constant(), part);
             }
-            default -> constant(in.getChar(), part);
         }
     }
 }

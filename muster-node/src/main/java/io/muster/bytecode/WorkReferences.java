@@ -5,6 +5,7 @@ import io.muster.bytecode.MethodBody.Constant;
 import io.muster.bytecode.MethodBody.Instruction;
 import io.muster.bytecode.NormalizedClass.Part;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class WorkReferences {
             for (int at = 0; at < code.size(); at++) {
                 Use use = code.get(at).use();
                 boolean readsHandle = use != null
-                        && code.get(at).opcode() == Opcodes.GETFIELD
+                        && code.get(at).opcode() == Opcode.GETFIELD
                         && List.of(JOB_TYPE, TOPIC).contains(use.descriptor());
                 Field field = use != null && readsHandle
                         ? Declarations.field(use, user).orElse(null)
@@ -118,7 +119,7 @@ final class WorkReferences {
                     latest = here.isPresent() ? here : latest;
                     Use use = body.instructions().get(at).use();
                     if (use != null
-                            && use.opcode() == Opcodes.PUTFIELD
+                            && use.opcode() == Opcode.PUTFIELD
                             && use.name().equals(field.getName())) {
                         return latest;
                     }

@@ -5,6 +5,7 @@ import io.muster.bytecode.NormalizedClass.Part;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.lang.annotation.AnnotationFormatError;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -237,7 +238,7 @@ public final class WriteInputs {
                         .ifPresent(owner -> addCall(owner, member));
             }
         }
-        part.uses(Opcodes.GETFIELD, Opcodes.GETSTATIC)
+        part.uses(Opcode.GETFIELD, Opcode.GETSTATIC)
                 .forEach(read -> Declarations.field(read, type).ifPresent(this::addElement));
         // Reflection can call any method of a class that a string names.
         part.strings.stream()

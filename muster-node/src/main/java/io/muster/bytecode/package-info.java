@@ -1,6 +1,6 @@
 /**
- * Reads the class files of loaded classes, and hashes them. {@link io.muster.bytecode.ClassFile} is the only reader,
- * with the help of {@code CodeDecoder} and {@code NormalizedClass}.
+ * Reads the class files of loaded classes, and hashes them. {@link io.muster.bytecode.ClassFile} is the only entry to
+ * the JDK's parser. {@code DecodedMethod} converts code for the analyses, and {@code NormalizedClass} hashes it.
  *
  * <p>The hashes cover different classes. Their values are stored or compared between nodes, so none may change.
  * None covers a class for which {@link io.muster.bytecode.Classes#isOfMuster} holds. The classes named

@@ -3,8 +3,8 @@ package io.muster.codec.shape;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
-import io.muster.bytecode.Opcodes;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -76,7 +76,7 @@ final class LinkReads {
         }
         for (MethodBody.Instruction instruction : file.body(code.method).instructions()) {
             ClassFile.Use use = instruction.use();
-            if (use != null && use.opcode() == Opcodes.GETFIELD) {
+            if (use != null && use.opcode() == Opcode.GETFIELD) {
                 Classes.load(use.owner(), code.type).ifPresent(owner -> readField(owner, use.name()));
             }
         }

@@ -3,7 +3,6 @@ package io.muster.codec.shape;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.FieldInitializer;
-import io.muster.bytecode.Opcodes;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Losses;
@@ -11,6 +10,7 @@ import io.muster.codec.type.MemberAccess;
 import io.muster.scope.ProbeScope;
 import java.io.IOException;
 import java.lang.System.Logger;
+import java.lang.classfile.Opcode;
 import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
 import java.util.List;
@@ -187,7 +187,7 @@ final class MemberDefaults {
         for (Class<?> at = type; at != null && !Classes.isOfJdk(at); at = at.getSuperclass()) {
             boolean local = false;
             for (ClassFile.Use use : constructorOf(at)) {
-                boolean assigns = use.opcode() == Opcodes.PUTFIELD;
+                boolean assigns = use.opcode() == Opcode.PUTFIELD;
                 if (assigns && local && use.name().equals(field)) {
                     return true;
                 }

@@ -2,8 +2,8 @@ package io.muster.codec.shape;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody;
-import io.muster.bytecode.Opcodes;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -53,7 +53,7 @@ final class RecordCode {
                     ClassFile.of(record).body(constructor(record)).instructions()) {
                 ClassFile.Use use = next.use();
                 if (read
-                        && (next.opcode() == Opcodes.LCMP
+                        && (next.opcode() == Opcode.LCMP
                                 || (use != null
                                         && use.name().matches("is(Before|After)|before|after|compareTo|between")))) {
                     return true;
@@ -78,12 +78,12 @@ final class RecordCode {
         List<MethodBody.Instruction> code = body.instructions();
         BitSet conditional = new BitSet();
         for (int at = 0; at < code.size(); at++) {
-            int opcode = code.get(at).opcode();
-            if (opcode == Opcodes.ASTORE || opcode == Opcodes.LSTORE) {
+            Opcode opcode = code.get(at).opcode();
+            if (opcode == Opcode.ASTORE || opcode == Opcode.LSTORE) {
                 // From here on, a variable may hold something other than a component.
                 return false;
             }
-            if (code.get(at).successors().size() > 1 && opcode != Opcodes.IFNULL) {
+            if (code.get(at).successors().size() > 1 && opcode != Opcode.IFNULL) {
                 String test = code.subList(Math.max(0, at - 3), at + 1).stream()
                         .map(RecordCode::word)
                         .collect(Collectors.joining(" "));
@@ -101,7 +101,7 @@ final class RecordCode {
         while (body.instructions().get(at).successors().equals(List.of(at + 1))) {
             at++;
         }
-        return body.instructions().get(at).opcode() == Opcodes.ATHROW && !body.mayCatch(at);
+        return body.instructions().get(at).opcode() == Opcode.ATHROW && !body.mayCatch(at);
     }
 
     /** Names an instruction. A branch has the name of the case in which it does not jump. */
@@ -113,12 +113,12 @@ final class RecordCode {
                     : use.owner().startsWith("java/time/") && use.name().startsWith("is") ? use.name() : "";
         }
         return switch (instruction.opcode()) {
-            case Opcodes.ALOAD, Opcodes.LLOAD -> "load";
-            case Opcodes.LCMP -> "compare";
-            case Opcodes.IFEQ -> "true";
-            case Opcodes.IFNE -> "false";
-            case Opcodes.IFGE, Opcodes.IFGT -> "less";
-            case Opcodes.IFLE, Opcodes.IFLT -> "greater";
+            case ALOAD, LLOAD -> "load";
+            case LCMP -> "compare";
+            case IFEQ -> "true";
+            case IFNE -> "false";
+            case IFGE, IFGT -> "less";
+            case IFLE, IFLT -> "greater";
             default -> "";
         };
     }

@@ -2,10 +2,10 @@ package io.muster.codec.shape;
 
 import io.muster.Replayable;
 import io.muster.bytecode.ClassFile;
-import io.muster.bytecode.Opcodes;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.spi.ValueCodec;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Field;
 import java.time.Clock;
 import java.time.InstantSource;
@@ -36,7 +36,7 @@ record ReplayableField(Object source) implements ValueCodec<Object> {
             for (String method : file.methods()) {
                 String previous = "";
                 for (ClassFile.Use use : file.uses(method)) {
-                    if (use.opcode() == Opcodes.PUTFIELD && use.name().equals(field.getName())) {
+                    if (use.opcode() == Opcode.PUTFIELD && use.name().equals(field.getName())) {
                         sources.add(previous);
                     }
                     previous = use.owner();

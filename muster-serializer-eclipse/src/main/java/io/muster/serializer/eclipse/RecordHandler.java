@@ -1,9 +1,7 @@
 package io.muster.serializer.eclipse;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.constant.ClassDesc;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -70,47 +68,20 @@ final class RecordHandler<T> extends PartsHandler<T> {
         }
     }
 
-    /** Defines one class that has fields and nothing else; see chapter 4 of the JVM specification. */
+    /** Defines one class that has fields and nothing else. */
     private static final class TwinLoader extends ClassLoader {
-        private static final int JAVA_8 = 52;
-        private static final int UTF8 = 1;
-        private static final int CLASS = 7;
-
         Class<?> define(List<Field> fields) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            try (DataOutputStream out = new DataOutputStream(bytes)) {
-                out.writeInt(0xCAFEBABE);
-                shorts(out, 0, JAVA_8, 5 + 2 * fields.size());
-                constant(out, "Twin");
-                out.writeByte(CLASS);
-                shorts(out, 1);
-                constant(out, "java/lang/Object");
-                out.writeByte(CLASS);
-                shorts(out, 3);
+            byte[] bytes = ClassFile.of().build(ClassDesc.of("Twin"), twin -> {
+                twin.withFlags(Modifier.FINAL);
                 for (Field field : fields) {
-                    constant(out, field.getName());
-                    constant(out, (field.getType().isPrimitive() ? field.getType() : Object.class).descriptorString());
+                    Class<?> type = field.getType().isPrimitive() ? field.getType() : Object.class;
+                    twin.withField(
+                            field.getName(),
+                            ClassDesc.ofDescriptor(type.descriptorString()),
+                            Modifier.PRIVATE | Modifier.FINAL);
                 }
-                shorts(out, Modifier.FINAL, 2, 4, 0, fields.size());
-                for (int i = 0; i < fields.size(); i++) {
-                    shorts(out, Modifier.PRIVATE | Modifier.FINAL, 5 + 2 * i, 6 + 2 * i, 0);
-                }
-                shorts(out, 0, 0);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            return defineClass("Twin", bytes.toByteArray(), 0, bytes.size());
-        }
-
-        private static void constant(DataOutputStream out, String text) throws IOException {
-            out.writeByte(UTF8);
-            out.writeUTF(text);
-        }
-
-        private static void shorts(DataOutputStream out, int... values) throws IOException {
-            for (int value : values) {
-                out.writeShort(value);
-            }
+            });
+            return defineClass("Twin", bytes, 0, bytes.length);
         }
     }
 }

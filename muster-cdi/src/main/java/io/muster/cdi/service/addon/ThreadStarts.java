@@ -2,6 +2,7 @@ package io.muster.cdi.service.addon;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -64,13 +65,12 @@ final class ThreadStarts {
 
     /** Returns whether code passes the constant {@code true} as the {@code parallel} flag of {@code StreamSupport}. */
     static boolean createsParallelStream(MethodBody body) {
-        int constantOne = 4;
         List<MethodBody.Instruction> code = body.instructions();
         for (int i = 1; i < code.size(); i++) {
             ClassFile.Use use = code.get(i).use();
             if (use != null
                     && use.owner().equals("java/util/stream/StreamSupport")
-                    && code.get(i - 1).opcode() == constantOne) {
+                    && code.get(i - 1).opcode() == Opcode.ICONST_1) {
                 return true;
             }
         }

@@ -3,7 +3,6 @@ package io.muster.cdi.extension.validation.checks;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.Severity;
@@ -17,6 +16,7 @@ import io.muster.cdi.extension.validation.flow.Value;
 import io.muster.codec.state.StateField;
 import io.muster.codes.DeploymentErrors;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -70,7 +70,7 @@ record ComparatorCheck(ReplicatedBean<?> bean, DataFlow flow, String where, Seve
         List<Instruction> code = flow.sites().around(site);
         ClassFile.Use made = flow.sites().use(site);
         if (made == null
-                || made.opcode() != Opcodes.NEW
+                || made.opcode() != Opcode.NEW
                 || !SORTED.matcher(made.owner()).matches()) {
             return false;
         }
@@ -79,7 +79,7 @@ record ComparatorCheck(ReplicatedBean<?> bean, DataFlow flow, String where, Seve
             if (use != null && use.owner().equals(made.owner()) && use.name().equals("<init>")) {
                 ClassFile.Use source = code.get(at - 1).use();
                 return use.descriptor().endsWith("Ljava/util/Comparator;)V")
-                        && ((source != null && source.opcode() == Opcodes.GETSTATIC)
+                        && ((source != null && source.opcode() == Opcode.GETSTATIC)
                                 ? isCustomConstant(source)
                                 : isCustom(code, at - 1));
             }
@@ -93,7 +93,7 @@ record ComparatorCheck(ReplicatedBean<?> bean, DataFlow flow, String where, Seve
             List<Instruction> code = Classes.isOfJdk(owner)
                     ? List.of()
                     : ClassFile.of(owner).body("<clinit>()V").instructions();
-            ClassFile.Use store = new ClassFile.Use(Opcodes.PUTSTATIC, field.owner(), field.name(), field.descriptor());
+            ClassFile.Use store = new ClassFile.Use(Opcode.PUTSTATIC, field.owner(), field.name(), field.descriptor());
             return IntStream.range(1, code.size())
                     .anyMatch(at -> store.equals(code.get(at).use()) && isCustom(code, at - 1));
         } catch (IOException unknown) {
@@ -110,6 +110,6 @@ record ComparatorCheck(ReplicatedBean<?> bean, DataFlow flow, String where, Seve
                     : !use.name().endsWith("Order");
         }
         return use != null
-                && (use.opcode() == Opcodes.INVOKEDYNAMIC || use.name().equals("<init>"));
+                && (use.opcode() == Opcode.INVOKEDYNAMIC || use.name().equals("<init>"));
     }
 }

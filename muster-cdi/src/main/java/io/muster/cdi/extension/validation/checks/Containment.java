@@ -6,7 +6,6 @@ import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.Restore;
 import io.muster.cdi.Snapshot;
 import io.muster.cdi.extension.model.ClassMembers;
@@ -35,6 +34,7 @@ import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.interceptor.AroundInvoke;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -237,7 +237,7 @@ public final class Containment {
             read(new CallChain(host, method, false), file, instruction -> {
                 ClassFile.Use use = instruction.use();
                 return use != null
-                        && use.opcode() == Opcodes.INVOKEDYNAMIC
+                        && use.opcode() == Opcode.INVOKEDYNAMIC
                         && Stream.of(lambda.getInterfaces())
                                 .anyMatch(face -> use.descriptor().endsWith(")" + face.descriptorString()));
             });
@@ -259,7 +259,7 @@ public final class Containment {
         Instruction instruction = body.get(at);
         addDecoded(method, body, at);
         ClassFile.Use use = instruction.use();
-        if (use != null && use.opcode() == Opcodes.INVOKEDYNAMIC) {
+        if (use != null && use.opcode() == Opcode.INVOKEDYNAMIC) {
             Class<?> result = Value.NONE
                     .as(ClassFile.Descriptor.of(use.descriptor()).result())
                     .declaredClass(method.type());
@@ -279,11 +279,11 @@ public final class Containment {
         if (owner == null) {
             return "uses the missing class " + use.owner();
         }
-        if (use.opcode() == Opcodes.NEW && objects.isRead(owner)) {
+        if (use.opcode() == Opcode.NEW && objects.isRead(owner)) {
             objects.all.add(owner);
         }
-        if (instruction.opcode() > Opcodes.PUTFIELD) {
-            return instruction.opcode() == Opcodes.NEW ? null : call(method, owner, use);
+        if (!instruction.is(Opcode.Kind.FIELD_ACCESS)) {
+            return instruction.opcode() == Opcode.NEW ? null : call(method, owner, use);
         }
         String name = use.name();
         Field field = CopyObjects.supertypes(owner).stream()
@@ -291,12 +291,12 @@ public final class Containment {
                 .findFirst()
                 .orElseThrow();
         return switch (use.opcode()) {
-            case Opcodes.GETSTATIC, Opcodes.GETFIELD ->
+            case GETSTATIC, GETFIELD ->
                 mayLoad(field) || isOnlyRead(body, at, field.getGenericType())
                         ? null
                         : "may change the shared object in " + FieldModel.name(field);
             default ->
-                use.opcode() == Opcodes.PUTFIELD
+                use.opcode() == Opcode.PUTFIELD
                                 && (objects.shared.stream().noneMatch(owner::isAssignableFrom)
                                         || Modifier.isFinal(field.getModifiers())
                                         || initializes(method, body, at))
@@ -340,7 +340,7 @@ public final class Containment {
     private static boolean initializes(CallChain method, List<Instruction> body, int store) {
         return method.method().startsWith("<init>")
                 && IntStream.range(0, store)
-                        .filter(at -> body.get(at).opcode() == Opcodes.ALOAD
+                        .filter(at -> body.get(at).opcode() == Opcode.ALOAD
                                 && body.get(at).operand() == 0)
                         .anyMatch(at -> Operand.of(body, at)
                                 .filter(use -> use.index() == store && use.first())

@@ -2,7 +2,6 @@ package io.muster.cdi.extension.validation.checks;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
@@ -23,6 +22,7 @@ import io.muster.cdi.extension.validation.flow.Value;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codes.DeploymentErrors;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -164,7 +164,7 @@ record EntranceCheck(
         if ((verdict != Kind.UNKNOWN && verdict != Kind.SERVICE) || call.name().startsWith("forEach")) {
             return call.on(CompletionStage.class);
         }
-        return call.use().opcode() != Opcodes.INVOKESTATIC
+        return call.use().opcode() != Opcode.INVOKESTATIC
                 || ClassFile.Descriptor.isReference(call.descriptor().result())
                 || flow.local()
                                 .libraries()
@@ -198,7 +198,7 @@ record EntranceCheck(
     }
 
     private static boolean reads(ClassFile.Use use, Field field) {
-        return (use.opcode() == Opcodes.GETSTATIC || use.opcode() == Opcodes.GETFIELD)
+        return (use.opcode() == Opcode.GETSTATIC || use.opcode() == Opcode.GETFIELD)
                 && use.name().equals(field.getName())
                 && use.owner()
                         .replace('/', '.')

@@ -1,7 +1,6 @@
 package io.muster.cdi.extension.validation.checks;
 
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
@@ -20,6 +19,7 @@ import io.muster.release.ContextUse;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.inject.Inject;
 import java.lang.annotation.Annotation;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
@@ -87,7 +87,7 @@ record GuardCheck(Interceptions container, Severity certain, Problems problems) 
     private static boolean isThroughOwnProxy(DataFlow flow, BeanCall call) {
         List<Instruction> code = flow.sites().around(call.site());
         return code.stream()
-                .filter(each -> each.opcode() == Opcodes.GETFIELD
+                .filter(each -> each.opcode() == Opcode.GETFIELD
                         && each.line() == code.get(call.site().index()).line())
                 .flatMap(each -> ClassMembers.field(
                         call.bean(), Objects.requireNonNull(each.use()).name())

@@ -3,7 +3,6 @@ package io.muster.cdi.extension.validation.checks;
 import static io.muster.cdi.extension.validation.flow.ApplicationClasses.hasAnnotation;
 
 import io.muster.bytecode.ClassFile;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.validation.flow.CallChain;
@@ -15,6 +14,7 @@ import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.cdi.extension.validation.flow.Trace;
 import io.muster.cdi.extension.validation.flow.Value;
 import io.muster.codes.DeploymentErrors;
+import java.lang.classfile.Opcode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -299,7 +299,7 @@ record KeyedBlockCheck(
                 return true;
             }
             return PIPELINE.matcher(origin.owner()).matches()
-                    ? (moves && origin.opcode() == Opcodes.INVOKESTATIC) || isForeign(source, moves, seen)
+                    ? (moves && origin.opcode() == Opcode.INVOKESTATIC) || isForeign(source, moves, seen)
                     : !origin.owner().matches("io/muster/(cdi/Bulk|service/\\w+/\\w+)");
         });
     }

@@ -2,9 +2,9 @@ package io.muster.cdi.extension.validation.checks;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.flow.CallChain.Site;
 import io.muster.cdi.extension.validation.flow.Sites;
+import java.lang.classfile.Opcode;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -57,7 +57,7 @@ record OptionBlocks(Sites sites) {
         }
         return switch (use.name()) {
             case "key", "retry" -> Kind.KEYED;
-            case "optionalKey" -> code.get(source - 1).opcode() == Opcodes.ACONST_NULL ? Kind.INHERITS : Kind.KEYED;
+            case "optionalKey" -> code.get(source - 1).opcode() == Opcode.ACONST_NULL ? Kind.INHERITS : Kind.KEYED;
             case "withoutKey" -> Kind.OTHER;
             default -> Kind.INHERITS;
         };
@@ -72,9 +72,8 @@ record OptionBlocks(Sites sites) {
         int source = last(code, call.index(), produces);
         boolean direct = source >= 0
                 && IntStream.range(source + 1, call.index())
-                        .map(at -> code.get(at).opcode())
-                        .noneMatch(opcode ->
-                                opcode == Opcodes.POP || (opcode >= Opcodes.ASTORE && opcode <= Opcodes.ASTORE_3))
+                        .mapToObj(at -> code.get(at).opcode())
+                        .noneMatch(opcode -> opcode == Opcode.POP || opcode == Opcode.ASTORE)
                 && IntStream.range(0, source)
                         .boxed()
                         .flatMap(at -> code.get(at).successors().stream())

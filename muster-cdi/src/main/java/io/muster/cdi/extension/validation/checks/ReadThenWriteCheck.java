@@ -2,7 +2,6 @@ package io.muster.cdi.extension.validation.checks;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ResourceMethods;
 import io.muster.cdi.extension.model.Severity;
@@ -14,6 +13,7 @@ import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.cdi.extension.validation.flow.Trace.Call;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -41,9 +41,9 @@ final class ReadThenWriteCheck {
     private static final Predicate<Instruction> ACQUIRES = calls(LOCKS + "ClusterLock\\.(acquire|tryAcquire)");
     private static final Predicate<Instruction> CLOSES = calls(LOCKS + "Held\\.close");
     private static final Predicate<Instruction> ENTERS = calls("java/util/concurrent/locks/.*\\.(lock\\w*|tryLock)")
-            .or(each -> each.opcode() == Opcodes.MONITORENTER);
+            .or(each -> each.opcode() == Opcode.MONITORENTER);
     private static final Predicate<Instruction> EXITS =
-            calls("java/util/concurrent/locks/.*\\.unlock").or(each -> each.opcode() == Opcodes.MONITOREXIT);
+            calls("java/util/concurrent/locks/.*\\.unlock").or(each -> each.opcode() == Opcode.MONITOREXIT);
 
     private final SavedTypes types;
     private final List<Finding> findings = new ArrayList<>();

@@ -1,7 +1,6 @@
 package io.muster.cdi.extension.validation.checks;
 
 import io.muster.bytecode.ClassFile;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
@@ -12,6 +11,7 @@ import io.muster.cdi.extension.validation.flow.CallChain;
 import io.muster.cdi.extension.validation.flow.CallChain.Site;
 import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.codes.DeploymentErrors;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -82,7 +82,7 @@ record RollbackCheck(MethodTable table, Method outer, Sites sites, Severity cert
         return sites.around(call).stream()
                 .skip(call.index() + 1L)
                 .limit(1)
-                .anyMatch(next -> next.opcode() == Opcodes.POP);
+                .anyMatch(next -> next.opcode() == Opcode.POP);
     }
 
     private static boolean is(ClassFile.@Nullable Use use, Pattern calls) {

@@ -3,7 +3,6 @@ package io.muster.cdi.extension.validation.checks;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Deployment;
@@ -16,6 +15,7 @@ import io.muster.cdi.extension.validation.flow.Sites;
 import io.muster.codes.DeploymentErrors;
 import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import org.jspecify.annotations.Nullable;
 
 /** Reports other classes that use a replicated bean in a way that cannot be routed (problem 1019). */
@@ -67,7 +67,7 @@ record UnroutedUseCheck(Deployment deployment, CodeWalk code, Severity severity,
 
     private static @Nullable String fault(ReplicatedBean<?> bean, ClassFile.Use use, boolean onTarget) {
         String name = bean.javaClass().getSimpleName();
-        if (use.opcode() == Opcodes.GETFIELD || use.opcode() == Opcodes.PUTFIELD) {
+        if (use.opcode() == Opcode.GETFIELD || use.opcode() == Opcode.PUTFIELD) {
             // Behind a client proxy, the fields of the plain bean were out of reach too.
             return !bean.type().isAnnotationPresent(Singleton.class)
                     ? null

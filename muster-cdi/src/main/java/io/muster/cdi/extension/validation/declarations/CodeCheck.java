@@ -2,7 +2,6 @@ package io.muster.cdi.extension.validation.declarations;
 
 import io.muster.ApplyContext;
 import io.muster.bytecode.Classes;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
@@ -13,6 +12,7 @@ import io.muster.cdi.extension.validation.flow.CodeWalk;
 import io.muster.cdi.extension.validation.flow.FieldModel;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -132,7 +132,7 @@ public record CodeCheck(
             Set<Class<?>> types = new LinkedHashSet<>();
             Class<?> unnamed = Stages.isAsync(method) ? Exception.class : RuntimeException.class;
             for (CodeWalk.Step step : walk.from(method, javaClass, call -> true).steps()) {
-                if (step.use().opcode() == Opcodes.NEW && unnamed.isAssignableFrom(step.type())) {
+                if (step.use().opcode() == Opcode.NEW && unnamed.isAssignableFrom(step.type())) {
                     types.add(step.type());
                 }
             }
@@ -143,7 +143,7 @@ public record CodeCheck(
 
     /** Returns the name of the bean's state field that a step assigns, or null if it assigns none. */
     private @Nullable String storedField(CodeWalk.Step step) {
-        if (step.use().opcode() != Opcodes.PUTFIELD || !step.type().isAssignableFrom(javaClass)) {
+        if (step.use().opcode() != Opcode.PUTFIELD || !step.type().isAssignableFrom(javaClass)) {
             return null;
         }
         return ClassMembers.field(step.type(), step.use().name())

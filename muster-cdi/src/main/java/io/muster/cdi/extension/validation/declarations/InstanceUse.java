@@ -3,12 +3,12 @@ package io.muster.cdi.extension.validation.declarations;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.Snapshot;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Overrides;
 import io.muster.cdi.extension.validation.flow.CodeWalk;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -27,7 +27,7 @@ record InstanceUse(Class<?> bean, CodeWalk code, Set<Field> injected, Set<Class<
         List<MethodBody.Instruction> all = instructions(method);
         for (int i = 0; i < all.size(); i++) {
             boolean loadsThis =
-                    all.get(i).opcode() == Opcodes.ALOAD && all.get(i).operand() == 0;
+                    all.get(i).opcode() == Opcode.ALOAD && all.get(i).operand() == 0;
             if (loadsThis && loaded(all.get(i + 1)).filter(this::holdsNoState).isEmpty()) {
                 return false;
             }
@@ -56,7 +56,7 @@ record InstanceUse(Class<?> bean, CodeWalk code, Set<Field> injected, Set<Class<
 
     private Optional<Field> loaded(MethodBody.Instruction instruction) {
         ClassFile.Use use = instruction.use();
-        return use == null || instruction.opcode() != Opcodes.GETFIELD
+        return use == null || instruction.opcode() != Opcode.GETFIELD
                 ? Optional.empty()
                 : Classes.load(use.owner(), bean)
                         .filter(owner -> owner.isAssignableFrom(bean))

@@ -3,10 +3,10 @@ package io.muster.cdi.extension.validation.flow;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.Trace.Change;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,7 +63,7 @@ public final class BeanEffects {
                                     .around(change.site())
                                     .get(change.site().index() + 1)
                                     .opcode()
-                            != Opcodes.POP
+                            != Opcode.POP
                     && !Collections.disjoint(
                             flow.heap()
                                     .follow(change.target(), List.of(Heap.ELEMENTS))
@@ -172,7 +172,7 @@ public final class BeanEffects {
         return change.site().chain().method().contains("()L")
                 && IntStream.range(1, change.site().index()).anyMatch(at -> {
                     ClassFile.Use tested = code.get(at - 1).use();
-                    return code.get(at).opcode() == Opcodes.IFNONNULL
+                    return code.get(at).opcode() == Opcode.IFNONNULL
                             && tested != null
                             && change.slot().endsWith("." + tested.name());
                 });

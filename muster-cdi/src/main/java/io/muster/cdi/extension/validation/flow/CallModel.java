@@ -3,13 +3,13 @@ package io.muster.cdi.extension.validation.flow;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.bytecode.Classes;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.cdi.extension.validation.flow.DataFlow.Context;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import jakarta.inject.Provider;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -75,14 +75,14 @@ public final class CallModel {
     public Value apply(Context context, CallChain.Site made, Class<?> type, Method method, List<Value> given)
             throws IOException {
         String descriptor = Classes.signature(method).substring(method.getName().length());
-        ClassFile.Use target = new ClassFile.Use(Opcodes.INVOKEVIRTUAL, type.getName(), method.getName(), descriptor);
+        ClassFile.Use target = new ClassFile.Use(Opcode.INVOKEVIRTUAL, type.getName(), method.getName(), descriptor);
         return apply(context, new HeapObject.Lambda(made, method.getName(), target, 0), given);
     }
 
     /** Calls a lambda. If it takes more arguments than are given, the last one is repeated. */
     public Value apply(Context context, HeapObject.Lambda lambda, List<Value> given) throws IOException {
         ClassFile.Use target = lambda.target();
-        boolean constructs = target.opcode() == Opcodes.NEW;
+        boolean constructs = target.opcode() == Opcode.NEW;
         List<Value> arguments = new ArrayList<>();
         if (constructs) {
             arguments.add(flow.create(context, target));
@@ -91,7 +91,7 @@ public final class CallModel {
             arguments.add(heap.load(Value.of(lambda), "capture " + i));
         }
         int count = Descriptor.of(target.descriptor()).parameters().size()
-                + (target.opcode() == Opcodes.INVOKESTATIC ? 0 : 1);
+                + (target.opcode() == Opcode.INVOKESTATIC ? 0 : 1);
         for (int i = 0; arguments.size() < count; i++) {
             arguments.add(given.isEmpty() ? Value.NONE : given.get(Math.min(i, given.size() - 1)));
         }

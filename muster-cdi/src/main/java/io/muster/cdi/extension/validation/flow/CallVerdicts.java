@@ -5,7 +5,6 @@ import static io.muster.cdi.extension.validation.flow.ApplicationClasses.hasAnno
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.bytecode.Classes;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.validation.flow.CallChain.Site;
 import io.muster.cdi.extension.validation.flow.DataFlow.Context;
@@ -16,6 +15,7 @@ import io.muster.release.ContextUse;
 import jakarta.enterprise.context.control.ActivateRequestContext;
 import jakarta.inject.Provider;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -185,7 +185,7 @@ public final class CallVerdicts {
             return Kind.SAFE;
         }
         // The services are interfaces. Their classes are options and other values.
-        return kind == Kind.SERVICE && !(owner.isInterface() && use.opcode() != Opcodes.INVOKESTATIC)
+        return kind == Kind.SERVICE && !(owner.isInterface() && use.opcode() != Opcode.INVOKESTATIC)
                 ? Kind.SAFE
                 : kind;
     }
@@ -387,7 +387,7 @@ public final class CallVerdicts {
     }
 
     private static Value receiver(ClassFile.Use use, List<Value> arguments) {
-        return use.opcode() == Opcodes.INVOKESTATIC ? Value.NONE : arguments.getFirst();
+        return use.opcode() == Opcode.INVOKESTATIC ? Value.NONE : arguments.getFirst();
     }
 
     public static String name(Class<?> owner, ClassFile.Use use) {

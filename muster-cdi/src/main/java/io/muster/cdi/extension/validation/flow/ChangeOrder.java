@@ -3,8 +3,8 @@ package io.muster.cdi.extension.validation.flow;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.flow.CallChain.Site;
+import java.lang.classfile.Opcode;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -117,7 +117,7 @@ public final class ChangeOrder {
         ClassFile.Use use = sites.use(call);
         return use != null
                 && !use.descriptor().endsWith(")V")
-                && code.get(call.index() + 1).opcode() != Opcodes.POP;
+                && code.get(call.index() + 1).opcode() != Opcode.POP;
     }
 
     /** Returns whether the result of {@code from} goes to {@code orElseThrow}, or to a method that tests a boolean. */

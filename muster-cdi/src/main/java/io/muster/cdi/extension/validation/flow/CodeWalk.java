@@ -3,11 +3,11 @@ package io.muster.cdi.extension.validation.flow;
 import io.muster.MusterException;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.Reviews;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import jakarta.enterprise.event.Event;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
@@ -142,7 +142,7 @@ public final class CodeWalk {
             complete &= uses != null;
             for (ClassFile.Use use : uses == null ? List.<ClassFile.Use>of() : uses) {
                 Class<?> type = load(use.owner(), place.type());
-                if (type == null || (use.opcode() == Opcodes.INVOKEDYNAMIC && Classes.isJob(type, use.method()))) {
+                if (type == null || (use.opcode() == Opcode.INVOKEDYNAMIC && Classes.isJob(type, use.method()))) {
                     continue;
                 }
                 Step step = new Step(place.type(), type, use);

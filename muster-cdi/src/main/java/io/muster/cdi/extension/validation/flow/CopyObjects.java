@@ -3,7 +3,6 @@ package io.muster.cdi.extension.validation.flow;
 import io.muster.Replayable;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
-import io.muster.bytecode.Opcodes;
 import io.muster.bytecode.OwnTypes;
 import io.muster.cdi.Deterministic;
 import io.muster.cdi.extension.model.ClassMembers;
@@ -16,6 +15,7 @@ import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.enterprise.inject.spi.InjectionPoint;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -238,7 +238,7 @@ public final class CopyObjects {
                     || !file.methods().contains(method)
                     || file.body(method).instructions().stream()
                             .flatMap(each -> Stream.ofNullable(
-                                    each.opcode() == Opcodes.INVOKEDYNAMIC ? each.lambda() : each.use()))
+                                    each.opcode() == Opcode.INVOKEDYNAMIC ? each.lambda() : each.use()))
                             .allMatch(use -> use.owner().replace('/', '.').equals(type.getName())
                                     ? onlyComputes(type, use.method(), seen)
                                     : CallTable.verdict(use.owner(), use.method()) == Kind.SAFE);

@@ -1,13 +1,13 @@
 package io.muster.cdi.extension.validation.flow;
 
 import io.muster.bytecode.ClassFile;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.validation.flow.DataFlow.Context;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.JdkModel.Call;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import io.muster.codec.type.TypeVariables;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -195,7 +195,7 @@ final class ImplicitInputs {
                                 .skip(Math.max(0, made.site().index()))
                                 .limit(1)
                                 .anyMatch(each ->
-                                        each.opcode() == Opcodes.NEWARRAY || each.opcode() == Opcodes.ANEWARRAY));
+                                        each.opcode() == Opcode.NEWARRAY || each.opcode() == Opcode.ANEWARRAY));
     }
 
     /** Returns whether the hash code of a type is, or contains, an identity hash. */

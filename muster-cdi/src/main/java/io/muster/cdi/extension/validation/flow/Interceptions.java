@@ -5,7 +5,6 @@ import static io.muster.cdi.extension.validation.flow.ApplicationClasses.hasAnno
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.validation.flow.DataFlow.Findings;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
@@ -19,6 +18,7 @@ import jakarta.interceptor.Interceptors;
 import jakarta.interceptor.InvocationContext;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -200,7 +200,7 @@ public final class Interceptions {
                 .anyMatch(exit -> before.get(exit.path().getFirst().index()));
         // An interceptor that answers from its own fields is a cache.
         boolean answers = flow.fields().edits().isEmpty()
-                && before.stream().anyMatch(at -> body.get(at).opcode() == Opcodes.ARETURN);
+                && before.stream().anyMatch(at -> body.get(at).opcode() == Opcode.ARETURN);
         return new Behavior(
                 !delegates && !retries(body) && (refuses || answers),
                 flow.requests().needed(findings).stream().anyMatch(source -> source.kind() == Kind.REQUEST),

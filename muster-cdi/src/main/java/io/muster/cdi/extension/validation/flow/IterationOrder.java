@@ -3,13 +3,13 @@ package io.muster.cdi.extension.validation.flow;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.flow.DataFlow.Context;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.JdkModel.Call;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import io.muster.codec.type.TypeVariables;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -175,7 +175,7 @@ record IterationOrder(DataFlow flow, ImplicitInputs implicit) {
             // A comparator of the application may find two elements equal.
             return !call.use().descriptor().contains("Comparator")
                     || (last == null
-                            ? code.get(index - 1).opcode() == Opcodes.ACONST_NULL
+                            ? code.get(index - 1).opcode() == Opcode.ACONST_NULL
                             : last.name().matches("\\w+Order|comparingByKey"));
         }
         if (call.on(BaseStream.class) && call.name().matches("collect|reduce")) {

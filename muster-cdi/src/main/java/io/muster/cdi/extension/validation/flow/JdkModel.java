@@ -2,11 +2,11 @@ package io.muster.cdi.extension.validation.flow;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.ClassFile.Descriptor;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.flow.DataFlow.Context;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -106,13 +106,13 @@ public record JdkModel(DataFlow flow, Heap heap) {
         }
 
         public boolean on(Class<?> parent) {
-            return use.opcode() != Opcodes.INVOKESTATIC && parent.isAssignableFrom(type);
+            return use.opcode() != Opcode.INVOKESTATIC && parent.isAssignableFrom(type);
         }
 
         /** Returns whether this is a method of a container of the JDK. A library may give its name another meaning. */
         boolean onContainer() {
             return type.isArray()
-                    || (use.opcode() != Opcodes.INVOKESTATIC
+                    || (use.opcode() != Opcode.INVOKESTATIC
                             && IS_CONTAINER.get(type)
                             && (isJdk(type) || name().equals("<init>") || isInheritedFromJdk(type)));
         }
@@ -141,7 +141,7 @@ public record JdkModel(DataFlow flow, Heap heap) {
 
     /** Returns the result of a call. The receiver, if there is one, is the first of {@code all}. */
     Value call(Context context, Class<?> type, ClassFile.Use use, List<Value> all, Value source) throws IOException {
-        boolean isStatic = use.opcode() == Opcodes.INVOKESTATIC;
+        boolean isStatic = use.opcode() == Opcode.INVOKESTATIC;
         Call call = new Call(
                 context,
                 type,

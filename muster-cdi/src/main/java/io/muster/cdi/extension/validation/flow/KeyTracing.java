@@ -2,10 +2,10 @@ package io.muster.cdi.extension.validation.flow;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.ClassFile.Descriptor;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.flow.DataFlow.Context;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.util.List;
 import java.util.Timer;
 import java.util.concurrent.Callable;
@@ -85,7 +85,7 @@ record KeyTracing(DataFlow flow) {
                         ? lambda.method().equals(task.method)
                         : type != null && flow.application().contains(type) && task.type.isAssignableFrom(type)) {
                     var use =
-                            new ClassFile.Use(Opcodes.INVOKEVIRTUAL, task.type.getName(), task.method, task.descriptor);
+                            new ClassFile.Use(Opcode.INVOKEVIRTUAL, task.type.getName(), task.method, task.descriptor);
                     flow.calls().call(context, use, List.of(Value.of(object)));
                 }
             }

@@ -1,13 +1,13 @@
 package io.muster.cdi.extension.validation.flow;
 
 import io.muster.bytecode.ClassFile;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.flow.CallChain.Site;
 import io.muster.cdi.extension.validation.flow.DataFlow.Findings;
 import io.muster.cdi.extension.validation.flow.FieldModel.Edit;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,7 +79,7 @@ public final class LibraryCode {
     public Summary of(Class<?> type, ClassFile.Use use, List<Value> arguments, boolean inRead) {
         List<Value> standIns = new ArrayList<>();
         for (Value argument : arguments) {
-            boolean isReceiver = standIns.isEmpty() && use.opcode() != Opcodes.INVOKESTATIC;
+            boolean isReceiver = standIns.isEmpty() && use.opcode() != Opcode.INVOKESTATIC;
             standIns.add(Value.of(standIn(argument, isReceiver ? type : null, standIns.size(), inRead)));
         }
         Question question = new Question(type, use.method(), standIns, inRead);

@@ -3,7 +3,6 @@ package io.muster.cdi.extension.validation.flow;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.flow.DataFlow.Entry;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
@@ -12,6 +11,7 @@ import io.muster.release.ContextUse;
 import jakarta.annotation.PostConstruct;
 import jakarta.inject.Inject;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -142,7 +142,7 @@ public final class LocalFields {
                     ClassFile.Use use = instruction.use();
                     if (use != null
                             && last != null
-                            && (use.opcode() == Opcodes.PUTFIELD || use.opcode() == Opcodes.PUTSTATIC)) {
+                            && (use.opcode() == Opcode.PUTFIELD || use.opcode() == Opcode.PUTSTATIC)) {
                         found.computeIfAbsent(use.name(), any -> new ArrayList<>())
                                 .add(last);
                     }

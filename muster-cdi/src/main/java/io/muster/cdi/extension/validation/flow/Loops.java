@@ -2,21 +2,31 @@ package io.muster.cdi.extension.validation.flow;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
+import java.lang.classfile.Opcode;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Finds the paths and loops among instructions, and tells whether the iterations of a loop depend on each other. */
 final class Loops {
-    private static final int IMUL = 104;
-    private static final int LMUL = 105;
-    private static final int IAND = 126;
+    /** The exact operations whose result does not depend on the order of the values that they accumulate. */
+    private static final Set<Opcode> COMMUTING = Set.of(
+            Opcode.IADD,
+            Opcode.LADD,
+            Opcode.ISUB,
+            Opcode.LSUB,
+            Opcode.IAND,
+            Opcode.LAND,
+            Opcode.IOR,
+            Opcode.LOR,
+            Opcode.IXOR,
+            Opcode.LXOR);
 
     private static final Pattern SUMS =
             Pattern.compile("java/(math/Big\\w+\\.(add|subtract|max|min)|lang/\\w+\\.(max|min|addExact))");
@@ -30,18 +40,16 @@ final class Loops {
     static boolean accumulates(List<Instruction> code, int store) {
         Instruction last = code.get(Math.max(0, store - 1));
         ClassFile.Use call = last.use();
-        int opcode = last.opcode();
         boolean commutes = call != null
                 ? SUMS.matcher(call.owner() + "." + call.name()).matches()
-                : (opcode >= Opcodes.IADD && opcode < IMUL && opcode % 4 < 2)
-                        || (opcode >= IAND && opcode <= Opcodes.LXOR);
+                : COMMUTING.contains(last.opcode());
         for (int at = store - 2;
                 commutes && at >= 0 && code.get(at).line() >= code.get(store).line();
                 at--) {
             if (loads(code.get(at), code.get(store))) {
                 // As in hash = 31 * hash + value.
                 return code.subList(at + 1, at + 3).stream()
-                        .noneMatch(each -> each.opcode() == IMUL || each.opcode() == LMUL);
+                        .noneMatch(each -> each.opcode() == Opcode.IMUL || each.opcode() == Opcode.LMUL);
             }
         }
         return false;
@@ -51,8 +59,8 @@ final class Loops {
     private static boolean loads(Instruction load, Instruction store) {
         ClassFile.Use field = store.use();
         return field == null
-                ? load.opcode() >= Opcodes.ILOAD && load.opcode() <= Opcodes.ALOAD && load.operand() == store.operand()
-                : load.opcode() == Opcodes.GETFIELD
+                ? load.is(Opcode.Kind.LOAD) && load.operand() == store.operand()
+                : load.opcode() == Opcode.GETFIELD
                         && Objects.requireNonNull(load.use()).name().equals(field.name());
     }
 
@@ -101,10 +109,12 @@ final class Loops {
     private static boolean stopsAtElement(List<Instruction> code, int at, int head, int end) {
         Instruction exit = code.get(at);
         boolean leaves = exit.successors().isEmpty()
-                ? exit.opcode() != Opcodes.ATHROW
+                ? exit.opcode() != Opcode.ATHROW
                 : exit.successors().stream().anyMatch(next -> next > end || next < head);
         int start = at - 1;
-        while (code.get(start).opcode() < Opcodes.ILOAD || code.get(start).opcode() == Opcodes.ISTORE) {
+        while (code.get(start).is(Opcode.Kind.CONSTANT)
+                || code.get(start).is(Opcode.Kind.NOP)
+                || code.get(start).opcode() == Opcode.ISTORE) {
             start--;
         }
         return leaves && (start == at - 1 || code.get(start).successors().size() < 2);
@@ -115,26 +125,26 @@ final class Loops {
         return IntStream.range(0, body.size() - 1).anyMatch(at -> {
             Instruction each = body.get(at);
             ClassFile.Use use = each.use();
-            int next = body.get(at + 1).opcode();
-            if (each.opcode() == Opcodes.IINC) {
+            Opcode next = body.get(at + 1).opcode();
+            if (each.opcode() == Opcode.IINC) {
                 return body.stream().anyMatch(other -> loads(other, each));
             }
-            if (each.opcode() == Opcodes.PUTFIELD) {
+            if (each.opcode() == Opcode.PUTFIELD) {
                 // The update loads the field once. A field of the element is not loaded from this.
                 List<Instruction> holders = IntStream.range(1, body.size())
                         .filter(load -> loads(body.get(load), each))
                         .mapToObj(load -> body.get(load - 1))
                         .toList();
                 return holders.size() > 1
-                        && holders.stream().anyMatch(it -> it.opcode() == Opcodes.ALOAD && it.operand() == 0);
+                        && holders.stream().anyMatch(it -> it.opcode() == Opcode.ALOAD && it.operand() == 0);
             }
             // A postfix or prefix increment of a field duplicates its value below the object.
             return use == null
-                    ? each.opcode() == Opcodes.DUP + 1 || each.opcode() == Opcodes.DUP2 + 1
+                    ? each.opcode() == Opcode.DUP_X1 || each.opcode() == Opcode.DUP2_X1
                     : use.isCall()
                             && COUNTS.matcher(use.name()).matches()
-                            && next != Opcodes.POP
-                            && next != Opcodes.POP2;
+                            && next != Opcode.POP
+                            && next != Opcode.POP2;
         });
     }
 }

@@ -8,6 +8,7 @@ import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.flow.Heap.HeapObject;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -106,73 +107,62 @@ final class MethodInterpreter {
     }
 
     private void execute(Instruction instruction) throws IOException {
-        int opcode = instruction.opcode();
-        int variable = instruction.operand();
+        Opcode opcode = instruction.opcode();
+        int growth = Opcodes.stackGrowth(opcode);
         Value condition = conditions[index];
-        if (opcode >= Opcodes.ACONST_NULL && opcode <= Opcodes.LDC2_W) {
+        switch (opcode.kind()) {
             // A comparison compiles to a branch between two constants, so a constant depends on its condition.
-            push(
-                    constant(instruction).dependingOn(condition),
-                    opcode == Opcodes.LCONST_0
-                                    || opcode == Opcodes.LCONST_1
-                                    || opcode == Opcodes.DCONST_0
-                                    || opcode == Opcodes.DCONST_1
-                                    || opcode == Opcodes.LDC2_W
-                            ? 2
-                            : 1);
-        } else if (opcode >= Opcodes.ILOAD && opcode <= Opcodes.ALOAD) {
-            push(frame.get(variable), width(opcode - Opcodes.ILOAD));
-        } else if (opcode >= Opcodes.IALOAD && opcode <= Opcodes.SALOAD) {
-            loadElement(opcode);
-        } else if (opcode >= Opcodes.ISTORE && opcode <= Opcodes.ASTORE) {
-            Value value = pop(width(opcode - Opcodes.ISTORE));
-            frame.set(variable, assigned(value).dependingOn(condition));
-        } else if (opcode >= Opcodes.IASTORE && opcode <= Opcodes.SASTORE) {
-            storeElement(opcode);
-        } else if (opcode >= Opcodes.DUP && opcode <= Opcodes.DUP2_X2) {
-            int count = opcode < Opcodes.DUP2 ? 1 : 2;
-            List<Value> top = List.copyOf(frame.subList(frame.size() - count, frame.size()));
-            frame.addAll(frame.size() - count - (opcode - Opcodes.DUP) % 3, top);
-        } else if (opcode >= Opcodes.IADD && opcode <= Opcodes.LXOR) {
-            int width = 1 + opcode % 2;
-            int second = opcode >= Opcodes.ISHL && opcode <= Opcodes.LUSHR ? 1 : width;
-            push(
-                    pop(opcode >= Opcodes.INEG && opcode <= Opcodes.DNEG ? width : width + second)
-                            .onlySources(),
-                    width);
-        } else if (opcode >= Opcodes.I2L && opcode <= Opcodes.DCMPG) {
-            int width = Opcodes.resultSlots(opcode);
-            push(pop(width - Opcodes.stackGrowth(opcode)), width);
-        } else if (opcode == Opcodes.IF_ACMPEQ || opcode == Opcodes.IF_ACMPNE) {
+            case CONSTANT -> push(constant(instruction).dependingOn(condition), growth);
+            case LOAD -> push(frame.get(instruction.operand()), growth);
+            case STORE -> frame.set(instruction.operand(), assigned(pop(-growth)).dependingOn(condition));
+            case ARRAY_LOAD -> loadElement(opcode, 2 + growth);
+            case ARRAY_STORE -> storeElement(-growth - 2);
+            case OPERATOR, CONVERT -> operate(opcode, growth);
+            case FIELD_ACCESS, INVOKE, INVOKE_DYNAMIC, NEW_OBJECT ->
+                member(instruction, Objects.requireNonNull(instruction.use()));
+            case BRANCH, TABLE_SWITCH, LOOKUP_SWITCH -> jump(opcode, growth);
+            default -> other(instruction, growth);
+        }
+    }
+
+    private void operate(Opcode opcode, int growth) {
+        int width = Opcodes.resultSlots(opcode);
+        Value operands = pop(width - growth);
+        push(
+                switch (opcode) {
+                    case ARRAYLENGTH -> operands.onlySources().without(Kind.PERMUTED, Kind.UNORDERED, Kind.HASHED);
+                    case LCMP, FCMPL, FCMPG, DCMPL, DCMPG -> operands;
+                    default -> opcode.kind() == Opcode.Kind.CONVERT ? operands : operands.onlySources();
+                },
+                width);
+    }
+
+    private void jump(Opcode opcode, int growth) {
+        if (opcode == Opcode.IF_ACMPEQ || opcode == Opcode.IF_ACMPNE) {
             Value right = pop(1);
             Value left = pop(1);
             flow.trace().comparisons.add(new Trace.Comparison(context().site(), left, right, Trace.Comparison.SAME));
             branch(left.or(right));
-        } else if (opcode >= Opcodes.IFEQ && opcode <= Opcodes.IF_ACMPNE) {
-            branch(pop(opcode <= Opcodes.IFLE ? 1 : 2));
-        } else if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN) {
-            Value returned = pop(width(opcode - Opcodes.IRETURN));
-            flow.trace().use(context().site(), returned, Trace.Purpose.RETURNED);
-            result = result.or(returned.dependingOn(condition));
-        } else if (opcode >= Opcodes.GETSTATIC && opcode <= Opcodes.NEW) {
-            member(instruction, Objects.requireNonNull(instruction.use()));
-        } else {
-            other(instruction);
+        } else if (growth < 0) {
+            branch(pop(-growth));
+        } else if (frame.size() > body.locals()) {
+            // A value that stays on the stack across a goto is the result of a conditional expression.
+            push(pop(1).dependingOn(conditions[index]), 1);
         }
     }
 
-    private void loadElement(int opcode) {
+    private void loadElement(Opcode opcode, int width) {
         Value position = pop(1);
         Value array = pop(1);
         flow.trace().loads.add(new Trace.Load(context().site(), array, Heap.ELEMENTS));
         Value element = flow.heap().load(array, Heap.ELEMENTS).dependingOn(position);
         push(
-                opcode == Opcodes.AALOAD ? flow.implicit().ofElement(context(), array, element) : element.onlySources(),
-                width(opcode - Opcodes.IALOAD));
+                opcode == Opcode.AALOAD ? flow.implicit().ofElement(context(), array, element) : element.onlySources(),
+                width);
     }
 
-    private void storeElement(int opcode) {
-        Value element = pop(width(opcode - Opcodes.IASTORE)).dependingOn(pop(1));
+    private void storeElement(int width) {
+        Value element = pop(width).dependingOn(pop(1));
         Value array = pop(1);
         flow.implicit().onElement(context(), array, element);
         flow.trace().growsState |= array.has(HeapObject.State.class);
@@ -180,9 +170,9 @@ final class MethodInterpreter {
     }
 
     private Value constant(Instruction instruction) {
-        int opcode = instruction.opcode();
+        Opcode opcode = instruction.opcode();
         if (flow.isCaller()
-                && (opcode == Opcodes.ACONST_NULL || opcode == Opcodes.ICONST_0 || opcode == Opcodes.LCONST_0)) {
+                && (opcode == Opcode.ACONST_NULL || opcode == Opcode.ICONST_0 || opcode == Opcode.LCONST_0)) {
             return Value.of(new HeapObject.Blank());
         }
         MethodBody.Constant constant = instruction.constant();
@@ -191,49 +181,55 @@ final class MethodInterpreter {
                 : Value.NONE;
     }
 
-    private void other(Instruction instruction) throws IOException {
+    private void other(Instruction instruction, int growth) throws IOException {
         int operand = instruction.operand();
         switch (instruction.opcode()) {
-            case Opcodes.NOP, Opcodes.RETURN -> {}
-            case Opcodes.CHECKCAST -> push(pop(1).as(Descriptor.ofClass(instruction.cast())), 1);
-            case Opcodes.POP, Opcodes.MONITORENTER, Opcodes.MONITOREXIT -> pop(1);
-            case Opcodes.POP2 -> pop(2);
-            case Opcodes.SWAP -> Collections.swap(frame, frame.size() - 1, frame.size() - 2);
-            case Opcodes.IINC -> frame.set(operand, frame.get(operand).dependingOn(conditions[index]));
-            case Opcodes.GOTO, Opcodes.GOTO_W -> {
-                // A value that stays on the stack across a jump is the result of a conditional expression.
-                if (frame.size() > body.locals()) {
-                    push(pop(1).dependingOn(conditions[index]), 1);
-                }
+            case NOP, RETURN -> {}
+            case CHECKCAST -> push(pop(1).as(Descriptor.ofClass(instruction.cast())), 1);
+            case POP, POP2, MONITORENTER, MONITOREXIT -> pop(-growth);
+            case DUP, DUP2 -> duplicate(growth, 0);
+            case DUP_X1, DUP2_X1 -> duplicate(growth, 1);
+            case DUP_X2, DUP2_X2 -> duplicate(growth, 2);
+            case SWAP -> Collections.swap(frame, frame.size() - 1, frame.size() - 2);
+            case IINC -> frame.set(operand, frame.get(operand).dependingOn(conditions[index]));
+            case IRETURN, LRETURN, FRETURN, DRETURN, ARETURN -> {
+                Value returned = pop(-growth);
+                flow.trace().use(context().site(), returned, Trace.Purpose.RETURNED);
+                result = result.or(returned.dependingOn(conditions[index]));
             }
-            case Opcodes.TABLESWITCH, Opcodes.LOOKUPSWITCH, Opcodes.IFNULL, Opcodes.IFNONNULL -> branch(pop(1));
-            case Opcodes.NEWARRAY, Opcodes.ANEWARRAY ->
+            case NEWARRAY, ANEWARRAY ->
                 push(context().allocate().dependingOn(pop(1)), 1);
-            case Opcodes.MULTIANEWARRAY -> {
+            case MULTIANEWARRAY -> {
                 Value array = context().allocate();
                 flow.heap().store(array, Heap.ELEMENTS, array);
                 push(array.dependingOn(pop(operand)), 1);
             }
-            case Opcodes.ARRAYLENGTH, Opcodes.INSTANCEOF ->
+            case INSTANCEOF ->
                 push(pop(1).onlySources().without(Kind.PERMUTED, Kind.UNORDERED, Kind.HASHED), 1);
-            case Opcodes.ATHROW -> flow.thrown(context(), pop(1).dependingOn(conditions[index]));
+            case ATHROW -> flow.thrown(context(), pop(1).dependingOn(conditions[index]));
             default -> throw new IOException("unsupported instruction " + instruction.opcode());
         }
+    }
+
+    /** Copies the top slots of the stack below the {@code skipped} slots under them. */
+    private void duplicate(int slots, int skipped) {
+        List<Value> top = List.copyOf(frame.subList(frame.size() - slots, frame.size()));
+        frame.addAll(frame.size() - slots - skipped, top);
     }
 
     private void member(Instruction instruction, ClassFile.Use use) throws IOException {
         int width = Descriptor.slots(use.descriptor());
         switch (instruction.opcode()) {
-            case Opcodes.GETSTATIC ->
+            case GETSTATIC ->
                 push(flow.fields().loadStatic(context(), use).as(use.descriptor()), width);
-            case Opcodes.PUTSTATIC -> flow.fields().storeStatic(context(), use, pop(width));
-            case Opcodes.GETFIELD ->
+            case PUTSTATIC -> flow.fields().storeStatic(context(), use, pop(width));
+            case GETFIELD ->
                 push(flow.fields().load(context(), use, pop(1)).as(use.descriptor()), width);
-            case Opcodes.PUTFIELD -> {
+            case PUTFIELD -> {
                 Value value = assigned(pop(width));
                 flow.fields().store(context(), use, pop(1), value);
             }
-            case Opcodes.NEW -> push(flow.create(context(), use).as(Descriptor.ofClass(use.owner())), 1);
+            case NEW -> push(flow.create(context(), use).as(Descriptor.ofClass(use.owner())), 1);
             default -> call(instruction, use);
         }
     }
@@ -248,14 +244,14 @@ final class MethodInterpreter {
         Value returned;
         if (lambda != null) {
             returned = flow.lambda(context(), use.name(), lambda, arguments);
-        } else if (use.opcode() == Opcodes.INVOKEDYNAMIC) {
+        } else if (use.opcode() == Opcode.INVOKEDYNAMIC) {
             // String concatenation, a pattern switch, or a generated method of a record.
             arguments.forEach(argument -> flow.trace().use(context().site(), argument, Trace.Purpose.INSPECTED));
             returned = use.name().endsWith("Switch")
                     ? arguments.getFirst().onlySources()
                     : flow.implicit().ofGenerated(context(), use, arguments);
         } else {
-            if (use.opcode() != Opcodes.INVOKESTATIC) {
+            if (use.opcode() != Opcode.INVOKESTATIC) {
                 arguments.addFirst(pop(1));
             }
             returned = flow.calls().call(context(), use, arguments);
@@ -297,11 +293,6 @@ final class MethodInterpreter {
                 new CallChain.Site(chain, index),
                 outer.condition().dependingOn(conditions[index]),
                 outer.mayCatch() || body.mayCatch(index));
-    }
-
-    /** Returns the slot count of a type, numbered as in the opcodes: int, long, float, double, reference. */
-    private static int width(int type) {
-        return type == 1 || type == 3 ? 2 : 1;
     }
 
     private void push(Value value, int slots) {

@@ -4,12 +4,12 @@ import io.muster.MusterNode;
 import io.muster.ObjectGraph;
 import io.muster.StoredAsJson;
 import io.muster.bytecode.MethodBody;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.state.StateField;
 import io.muster.codec.type.TypeVariables;
 import jakarta.enterprise.inject.spi.BeanContainer;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -145,7 +145,7 @@ public final class ReadAnalysis {
                         || (owner == EnumSet.class && call.use().name().matches("allOf|complementOf"));
             } else if (owner.isEnum()) {
                 unknown |= !isData(owner);
-            } else if (owner.isInterface() && call.use().opcode() == Opcodes.INVOKEDYNAMIC) {
+            } else if (owner.isInterface() && call.use().opcode() == Opcode.INVOKEDYNAMIC) {
                 // Enter an interface's lambdas and static methods directly, because no receiver inherits them.
                 Stream.of(owner.getDeclaredMethods())
                         .filter(target -> target.getName().equals(call.use().name()))
@@ -155,9 +155,9 @@ public final class ReadAnalysis {
             }
         }
         unknown |=
-                !ReceiverWalk.fieldsRead(type, body, Opcodes.GETSTATIC).stream().allMatch(this::isConstant);
+                !ReceiverWalk.fieldsRead(type, body, Opcode.GETSTATIC).stream().allMatch(this::isConstant);
         unknown |=
-                !ReceiverWalk.fieldsRead(type, body, Opcodes.GETFIELD).stream().allMatch(this::isKnown);
+                !ReceiverWalk.fieldsRead(type, body, Opcode.GETFIELD).stream().allMatch(this::isKnown);
     }
 
     private boolean follow(ReceiverWalk.Call call, Class<?> receiver, Executable target) {

@@ -6,6 +6,7 @@ import io.muster.bytecode.MethodBody;
 import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import java.io.IOException;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -108,7 +109,7 @@ public final class ReceiverWalk {
     private void visit(Executable method) throws IOException {
         Class<?> type = method.getDeclaringClass();
         MethodBody body = files.file(type).body(Classes.signature(method));
-        List<Field> read = fieldsRead(type, body, Opcodes.GETFIELD);
+        List<Field> read = fieldsRead(type, body, Opcode.GETFIELD);
         for (Field field : read) {
             if (fields.add(field)) {
                 List.copyOf(beans).forEach(bean -> inject(bean, field));
@@ -118,8 +119,8 @@ public final class ReceiverWalk {
         for (ClassFile.Use use : body.uses()) {
             Class<?> owner = Classes.load(use.owner(), type).orElse(null);
             boolean constructorReference =
-                    use.opcode() == Opcodes.INVOKEDYNAMIC && use.name().equals("<init>");
-            if (owner != null && (use.opcode() == Opcodes.NEW || constructorReference)) {
+                    use.opcode() == Opcode.INVOKEDYNAMIC && use.name().equals("<init>");
+            if (owner != null && (use.opcode() == Opcode.NEW || constructorReference)) {
                 instantiate(owner);
             }
             if (owner != null && use.isCall()) {
@@ -146,7 +147,7 @@ public final class ReceiverWalk {
     }
 
     /** Returns the fields that a method reads with {@link Opcodes#GETFIELD} or {@link Opcodes#GETSTATIC}. */
-    static List<Field> fieldsRead(Class<?> type, MethodBody body, int opcode) {
+    static List<Field> fieldsRead(Class<?> type, MethodBody body, Opcode opcode) {
         List<Field> read = new ArrayList<>();
         for (MethodBody.Instruction instruction : body.instructions()) {
             ClassFile.Use use = instruction.use();

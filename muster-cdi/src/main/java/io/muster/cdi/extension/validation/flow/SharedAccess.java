@@ -3,8 +3,8 @@ package io.muster.cdi.extension.validation.flow;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.flow.Nondeterminism.Kind;
+import java.lang.classfile.Opcode;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -93,7 +93,7 @@ public final class SharedAccess {
             // The instruction reads an element or the length of an array.
             return true;
         }
-        if (!operand.first() || call.opcode() == Opcodes.INVOKESTATIC || call.opcode() == Opcodes.INVOKEDYNAMIC) {
+        if (!operand.first() || call.opcode() == Opcode.INVOKESTATIC || call.opcode() == Opcode.INVOKEDYNAMIC) {
             return COPIES.matcher(call.owner() + "." + call.name()).matches();
         }
         return switch (call.name()) {
@@ -106,8 +106,8 @@ public final class SharedAccess {
     /** Matches the code of a reference such as {@code OPEN::contains}, which first checks its receiver for null. */
     private static boolean isBoundToQuery(List<Instruction> code, int producer) {
         if (producer + 4 >= code.size()
-                || code.get(producer + 1).opcode() != Opcodes.DUP
-                || code.get(producer + 3).opcode() != Opcodes.POP) {
+                || code.get(producer + 1).opcode() != Opcode.DUP
+                || code.get(producer + 3).opcode() != Opcode.POP) {
             return false;
         }
         ClassFile.Use check = code.get(producer + 2).use();
@@ -116,15 +116,15 @@ public final class SharedAccess {
                 && (check.owner() + "." + check.name()).equals("java/util/Objects.requireNonNull")
                 && target != null
                 && target.owner().startsWith("java/util/")
-                && target.opcode() != Opcodes.INVOKESTATIC
+                && target.opcode() != Opcode.INVOKESTATIC
                 && QUERIES.matcher(target.name()).matches();
     }
 
     /** Returns whether an instruction stores an iterator in a variable that only a for-each loop could use. */
     private static boolean isOnlyIterated(List<Instruction> code, int store) {
-        return code.get(store).opcode() == Opcodes.ASTORE
+        return code.get(store).opcode() == Opcode.ASTORE
                 && IntStream.range(0, code.size())
-                        .filter(at -> code.get(at).opcode() == Opcodes.ALOAD
+                        .filter(at -> code.get(at).opcode() == Opcode.ALOAD
                                 && code.get(at).operand() == code.get(store).operand())
                         .allMatch(at -> {
                             ClassFile.Use call = code.get(at + 1).use();

@@ -3,9 +3,9 @@ package io.muster.cdi.extension.validation.flow;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.Places;
 import io.muster.cdi.extension.validation.flow.CallChain.Site;
+import java.lang.classfile.Opcode;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -49,8 +49,7 @@ public final class Sites {
                 .map(MethodBody.Handler::target)
                 .toList();
         return Loops.reachable(body.instructions(), handlers, any -> false).stream()
-                .map(at -> body.instructions().get(at).opcode())
-                .anyMatch(opcode -> opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN);
+                .anyMatch(at -> body.instructions().get(at).is(Opcode.Kind.RETURN));
     }
 
     /** Returns whether the method of a site cannot return without passing it, unless it catches an exception. */
@@ -58,9 +57,7 @@ public final class Sites {
     public boolean isUnconditional(Site site) {
         List<Instruction> code = around(site);
         BitSet avoiding = Loops.reachable(code, List.of(0), each -> each == code.get(site.index()));
-        return avoiding.stream()
-                        .map(at -> code.get(at).opcode())
-                        .noneMatch(opcode -> opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN)
+        return avoiding.stream().noneMatch(at -> code.get(at).is(Opcode.Kind.RETURN))
                 && Loops.reachable(code, List.of(0), any -> false).get(site.index());
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.muster.bytecode.ClassFile;
-import io.muster.bytecode.Opcodes;
+import java.lang.classfile.Opcode;
 import org.junit.jupiter.api.Test;
 
 /** Covers the methods of newer JDKs, which a test bean cannot call. */
@@ -16,6 +16,6 @@ class NondeterminismTest {
     }
 
     private static ClassFile.Use uuidFactory(String name, String parameter) {
-        return new ClassFile.Use(Opcodes.INVOKESTATIC, "java/util/UUID", name, "(" + parameter + ")Ljava/util/UUID;");
+        return new ClassFile.Use(Opcode.INVOKESTATIC, "java/util/UUID", name, "(" + parameter + ")Ljava/util/UUID;");
     }
 }

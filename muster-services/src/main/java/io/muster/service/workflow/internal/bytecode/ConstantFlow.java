@@ -5,6 +5,7 @@ import io.muster.bytecode.ClassFile.Use;
 import io.muster.bytecode.MethodBody;
 import io.muster.bytecode.MethodBody.Instruction;
 import io.muster.bytecode.Opcodes;
+import java.lang.classfile.Opcode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -73,21 +74,17 @@ final class ConstantFlow {
     }
 
     private void step(Instruction instruction) {
-        int opcode = instruction.opcode();
+        Opcode opcode = instruction.opcode();
         int operand = instruction.operand();
         switch (opcode) {
-            case Opcodes.LDC, Opcodes.LDC_W -> stack.add(constant(instruction.constant()));
-            case Opcodes.ALOAD -> stack.add(locals.getOrDefault(operand, Set.of(new Parameter(operand))));
-            case Opcodes.ASTORE -> store(operand);
-            case Opcodes.DUP -> stack.add(stack.isEmpty() ? Set.of() : stack.getLast());
-            case Opcodes.GETSTATIC, Opcodes.PUTSTATIC, Opcodes.GETFIELD, Opcodes.PUTFIELD ->
+            case LDC, LDC_W -> stack.add(constant(instruction.constant()));
+            case ALOAD -> stack.add(locals.getOrDefault(operand, Set.of(new Parameter(operand))));
+            case ASTORE -> store(operand);
+            case DUP -> stack.add(stack.isEmpty() ? Set.of() : stack.getLast());
+            case GETSTATIC, PUTSTATIC, GETFIELD, PUTFIELD ->
                 access(opcode, Objects.requireNonNull(instruction.use()));
-            case Opcodes.INVOKEVIRTUAL,
-                    Opcodes.INVOKESPECIAL,
-                    Opcodes.INVOKESTATIC,
-                    Opcodes.INVOKEINTERFACE,
-                    Opcodes.INVOKEDYNAMIC -> invoke(opcode, Objects.requireNonNull(instruction.use()));
-            case Opcodes.MULTIANEWARRAY -> grow(1 - operand);
+            case INVOKEVIRTUAL, INVOKESPECIAL, INVOKESTATIC, INVOKEINTERFACE, INVOKEDYNAMIC -> invoke(opcode, Objects.requireNonNull(instruction.use()));
+            case MULTIANEWARRAY -> grow(1 - operand);
             default -> grow(Opcodes.stackGrowth(opcode));
         }
     }
@@ -103,10 +100,10 @@ final class ConstantFlow {
         locals.merge(slot, pop(1).getFirst(), ConstantFlow::union);
     }
 
-    private void access(int opcode, Use field) {
+    private void access(Opcode opcode, Use field) {
         int size = Descriptor.slots(field.descriptor());
-        int receiver = opcode >= Opcodes.GETFIELD ? 1 : 0;
-        if (opcode == Opcodes.PUTSTATIC || opcode == Opcodes.PUTFIELD) {
+        int receiver = opcode == Opcode.GETFIELD || opcode == Opcode.PUTFIELD ? 1 : 0;
+        if (opcode == Opcode.PUTSTATIC || opcode == Opcode.PUTFIELD) {
             program.write(field, pop(size + receiver).getLast());
             return;
         }
@@ -122,9 +119,9 @@ final class ConstantFlow {
         }
     }
 
-    private void invoke(int opcode, Use method) {
+    private void invoke(Opcode opcode, Use method) {
         Descriptor descriptor = Descriptor.of(method.descriptor());
-        int receiver = opcode == Opcodes.INVOKESTATIC || opcode == Opcodes.INVOKEDYNAMIC ? 0 : 1;
+        int receiver = opcode == Opcode.INVOKESTATIC || opcode == Opcode.INVOKEDYNAMIC ? 0 : 1;
         List<Set<Value>> arguments =
                 pop(descriptor.parameters().stream().mapToInt(Descriptor::slots).sum() + receiver);
         program.call(method, arguments);
