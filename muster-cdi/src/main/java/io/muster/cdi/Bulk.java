@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * timeout there, the longest timeout of the methods applies. This class is not thread-safe.
  */
 public final class Bulk {
-    private static final ThreadLocal<@Nullable Recording> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<Recording> CURRENT = ScopedValue.newInstance();
 
     private final List<Call> calls = new ArrayList<>();
 
@@ -41,18 +41,11 @@ public final class Bulk {
      * @throws IllegalStateException if the block calls no write, several, or one of another group or node
      */
     public <X extends Exception> Bulk add(CallOptions.Action<X> block) throws X {
-        Recording outer = CURRENT.get();
         Recording recording = new Recording();
-        CURRENT.set(recording);
-        try {
+        ScopedValue.where(CURRENT, recording).<Recording, X>call(() -> {
             block.run();
-        } finally {
-            if (outer == null) {
-                CURRENT.remove();
-            } else {
-                CURRENT.set(outer);
-            }
-        }
+            return recording;
+        });
         Call call = recording.call;
         if (call == null) {
             throw new IllegalStateException("the block of Bulk.add has called no @Write: call one write of an injected"
@@ -98,7 +91,7 @@ public final class Bulk {
 
     /** Returns the block of {@link #add} that the calling thread is running, if any. Used by Muster's interceptors. */
     public static Optional<Recording> recording() {
-        return Optional.ofNullable(CURRENT.get());
+        return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
     }
 
     /** A recorded write. Only Muster implements this interface. */

@@ -68,11 +68,9 @@ class RefusedWriteTest {
             Counter counter = container.get(Counter.class);
             CompletionStage<Integer> first = counter.addSlowly();
             Relief wait = new Relief();
-            wait.attach();
             try {
-                assertEquals(2, counter.add());
+                assertEquals(2, wait.cover(counter::add));
             } finally {
-                wait.detach();
                 GATE.release(wait.refusals < 2 ? 1 : 0);
             }
             assertEquals(1, first.toCompletableFuture().join());

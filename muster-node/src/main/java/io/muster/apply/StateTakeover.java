@@ -64,16 +64,14 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
     LoadedPrecopy loadPrecopy(InputStream in, boolean keepsFields) {
         ProbeScope scope = new ProbeScope();
         ReplayScope outer = ReplayScope.swap(scope);
-        boolean kept = Losses.keepOnThisThread(keepsFields);
         try {
             Precopy.Loaded[] loaded = new Precopy.Loaded[1];
-            List<String> losses =
-                    release.code().adopt(() -> loaded[0] = release.code().loadPrecopy(in), null);
+            List<String> losses = Losses.keeping(
+                    keepsFields, () -> release.code().adopt(() -> loaded[0] = release.code().loadPrecopy(in), null));
             return scope.wasUsed() ? null : new LoadedPrecopy(loaded[0], losses);
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
             return null;
         } finally {
-            Losses.keepOnThisThread(kept);
             ReplayScope.swap(outer);
         }
     }
@@ -128,18 +126,16 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         Precopy.Loaded loaded = precopy == null ? Precopy.Action::run : precopy.loaded;
         // The scope covers the load too, because the initializer of a new field may draw a value.
         ReplayScope outer = ReplayScope.swap(context);
-        boolean kept = Losses.keepOnThisThread(pending != null && pending.keepsFields());
+        boolean keepsFields = pending != null && pending.keepsFields();
         try {
             target.loadSessions(reader);
             Cost keys = loadKeys(target, reader);
             SortedSet<String> losses = new TreeSet<>(precopy == null ? List.of() : precopy.losses);
-            losses.addAll(release.code()
-                    .adopt(
-                            () -> {
-                                onFirstState(() -> loaded.loadChanges(() -> target.loadHandler(reader)));
-                                loadNanos[0] = release.nanoTime() - began;
-                            },
-                            context));
+            ApplicationCode.Load load = () -> {
+                onFirstState(() -> loaded.loadChanges(() -> target.loadHandler(reader)));
+                loadNanos[0] = release.nanoTime() - began;
+            };
+            losses.addAll(Losses.keeping(keepsFields, () -> release.code().adopt(load, context)));
             // Without an active release, the state is that of the same constructors on another node.
             if ((purpose == Purpose.TRIAL || (pending != null && context != null))
                     && target.releases().ledger().active() != 0) {
@@ -158,7 +154,6 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
             return failed(index, e, release.nanoTime() - began);
         } finally {
-            Losses.keepOnThisThread(kept);
             ReplayScope.swap(outer);
         }
     }

@@ -15,7 +15,7 @@ public final class CopyBudget {
     /** The values that can be copied in 100 ms. A count, unlike a time, keeps simulations repeatable. */
     private static final long VALUES_MAX = 5_000_000;
 
-    private static final ThreadLocal<@Nullable Lease> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<Lease> CURRENT = ScopedValue.newInstance();
 
     private final long bytesMax;
     private final long stateBytesMin;
@@ -46,7 +46,7 @@ public final class CopyBudget {
 
     /** Returns the lease under which the current thread captures a state, or null. */
     public static @Nullable Lease current() {
-        return CURRENT.get();
+        return CURRENT.isBound() ? CURRENT.get() : null;
     }
 
     /** Returns the bytes that all leases hold. */
@@ -63,13 +63,7 @@ public final class CopyBudget {
 
         /** Runs a capture, or an estimate of one, that may copy the state. */
         public <T extends @Nullable Object> T capture(Supplier<T> capture) {
-            Lease outer = CURRENT.get();
-            CURRENT.set(this);
-            try {
-                return capture.get();
-            } finally {
-                CURRENT.set(outer);
-            }
+            return ScopedValue.where(CURRENT, this).call(capture::get);
         }
 
         /** Returns whether a state of this estimated size is worth copying. */

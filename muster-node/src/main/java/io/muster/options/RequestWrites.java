@@ -14,7 +14,7 @@ public final class RequestWrites {
     /** One for each running application that serves requests. */
     private static final Set<Supplier<@Nullable RequestWrites>> FINDERS = new CopyOnWriteArraySet<>();
 
-    private static final ThreadLocal<@Nullable RequestWrites> CARRIED = new ThreadLocal<>();
+    private static final ScopedValue<RequestWrites> CARRIED = ScopedValue.newInstance();
 
     private final Tally keyed = new Tally();
     private final Tally keyless = new Tally();
@@ -47,7 +47,7 @@ public final class RequestWrites {
     /** Returns the request of the calling thread, or null. */
     public static @Nullable RequestWrites current() {
         RequestWrites active = active();
-        return active == null ? CARRIED.get() : active;
+        return active == null && CARRIED.isBound() ? CARRIED.get() : active;
     }
 
     private static @Nullable RequestWrites active() {
@@ -63,17 +63,9 @@ public final class RequestWrites {
     /** Returns an executor whose tasks record their writes in the request of the calling thread. */
     public static Executor carrying(Executor executor) {
         RequestWrites request = current();
-        return request == null ? executor : task -> executor.execute(() -> request.run(task));
-    }
-
-    private void run(Runnable task) {
-        RequestWrites outer = CARRIED.get();
-        CARRIED.set(this);
-        try {
-            task.run();
-        } finally {
-            CARRIED.set(outer);
-        }
+        return request == null
+                ? executor
+                : task -> executor.execute(() -> ScopedValue.where(CARRIED, request).run(task));
     }
 
     /** Returns the block of the request that the container has propagated to the calling thread, or null. */

@@ -1,5 +1,6 @@
 package io.muster.scope;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,35 +8,24 @@ import org.jspecify.annotations.Nullable;
  * frees space when it ends, so it may exceed the limits at which new work is refused.
  */
 public final class AcceptedWork {
-    private static final ThreadLocal<@Nullable AcceptedWork> CURRENT = new ThreadLocal<>();
+    /** The topic whose message the thread handles, if any. */
+    private static final ScopedValue<Optional<String>> TOPIC = ScopedValue.newInstance();
 
-    private final @Nullable AcceptedWork outer = CURRENT.get();
-    private final @Nullable String topic;
+    private AcceptedWork() {}
 
-    private AcceptedWork(@Nullable String topic) {
-        this.topic = topic;
-    }
-
-    /** Marks this thread until {@link #end}. A consumer names its topic, and other work passes null. */
-    public static AcceptedWork begin(@Nullable String topic) {
-        AcceptedWork work = new AcceptedWork(topic);
-        CURRENT.set(work);
-        return work;
-    }
-
-    /** Removes the mark. */
-    public void end() {
-        CURRENT.set(outer);
+    /** Runs work with this thread marked. A consumer names its topic, and other work passes null. */
+    public static <T extends @Nullable Object, X extends Throwable> T run(
+            @Nullable String topic, ScopedValue.CallableOp<T, X> work) throws X {
+        return ScopedValue.where(TOPIC, Optional.ofNullable(topic)).call(work);
     }
 
     /** Returns whether this thread is marked. */
     public static boolean isRunning() {
-        return CURRENT.get() != null;
+        return TOPIC.isBound();
     }
 
     /** Returns whether this thread handles a message of a topic. */
     public static boolean consumes(String topic) {
-        AcceptedWork work = CURRENT.get();
-        return work != null && topic.equals(work.topic);
+        return isRunning() && TOPIC.get().equals(Optional.of(topic));
     }
 }

@@ -7,22 +7,17 @@ import java.util.function.Supplier;
  * window, like those of {@link AcceptedWork}, but their writes may exceed no limit.
  */
 public final class OwnKeys {
-    private static final ThreadLocal<Boolean> MARKED = new ThreadLocal<>();
+    private static final ScopedValue<Boolean> MARKED = ScopedValue.newInstance();
 
     private OwnKeys() {}
 
-    /** Runs an action with this thread marked, and returns its result. Calls must not be nested. */
+    /** Runs an action with this thread marked, and returns its result. */
     public static <T> T use(Supplier<T> action) {
-        MARKED.set(true);
-        try {
-            return action.get();
-        } finally {
-            MARKED.remove();
-        }
+        return ScopedValue.where(MARKED, true).call(action::get);
     }
 
     /** Returns whether this thread is marked. */
     public static boolean areUsed() {
-        return MARKED.get() != null;
+        return MARKED.isBound();
     }
 }

@@ -8,21 +8,16 @@ import org.jspecify.annotations.Nullable;
  * services implement it for the work that they run, which has no caller that could repeat a write.
  */
 public abstract class WriteWait {
-    private static final ThreadLocal<@Nullable WriteWait> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<WriteWait> CURRENT = ScopedValue.newInstance();
 
     /** Returns the wait of this thread, or null if its writes fail when they are refused. */
     public static @Nullable WriteWait current() {
-        return CURRENT.get();
+        return CURRENT.isBound() ? CURRENT.get() : null;
     }
 
-    /** Applies this wait to the calling thread, until {@link #detach}. */
-    public final void attach() {
-        CURRENT.set(this);
-    }
-
-    /** Lets the writes of the calling thread fail again. */
-    public final void detach() {
-        CURRENT.remove();
+    /** Runs work whose writes on the calling thread use this wait. */
+    public final <T extends @Nullable Object, X extends Throwable> T cover(ScopedValue.CallableOp<T, X> work) throws X {
+        return ScopedValue.where(CURRENT, this).call(work);
     }
 
     /** Records that a write begins. Calls may nest, and each needs one {@link #end}. */

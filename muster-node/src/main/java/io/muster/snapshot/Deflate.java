@@ -17,8 +17,7 @@ public final class Deflate {
 
     /** Compresses the remaining bytes of a buffer at a level from 1 to 9. */
     public static byte[] compress(ByteBuffer chunk, int level) {
-        Deflater deflater = new Deflater(level);
-        try {
+        try (Deflater deflater = new Deflater(level)) {
             byte[] packed = new byte[bound(chunk.remaining())];
             deflater.setInput(chunk);
             deflater.finish();
@@ -27,15 +26,12 @@ public final class Deflate {
                 throw new IllegalStateException("a compressed chunk exceeds " + packed.length + " bytes");
             }
             return Arrays.copyOf(packed, length);
-        } finally {
-            deflater.end();
         }
     }
 
     /** Decompresses untrusted bytes into a buffer. Returns false if they are invalid or do not fill it exactly. */
     public static boolean expand(byte[] packed, ByteBuffer target) {
-        Inflater inflater = new Inflater();
-        try {
+        try (Inflater inflater = new Inflater()) {
             inflater.setInput(packed);
             inflater.inflate(target);
             return !target.hasRemaining()
@@ -44,8 +40,6 @@ public final class Deflate {
                     && inflater.getRemaining() == 0;
         } catch (DataFormatException e) {
             return false;
-        } finally {
-            inflater.end();
         }
     }
 }

@@ -3,11 +3,10 @@ package io.muster.codec.shape;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** Remembers the digests of the large parts of a value, so that a shared part is not hashed for each path to it. */
 final class DigestMemo {
-    private static final ThreadLocal<@Nullable DigestMemo> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<DigestMemo> CURRENT = ScopedValue.newInstance();
 
     /** The number of values from which a digest is kept. It bounds the table to a small fraction of the state. */
     static final int LARGE = 64;
@@ -21,18 +20,10 @@ final class DigestMemo {
     private DigestMemo() {}
 
     /** Returns the digest of a value with {@code parts} members or elements. The outermost call owns the table. */
-    @SuppressWarnings("ThreadLocalUsage") // setting null is cheaper than a removal
     static long of(Object shape, Object value, int depth, int parts, LongSupplier digest) {
-        DigestMemo memo = CURRENT.get();
-        if (memo != null) {
-            return memo.digest(new Visit(shape, value), depth, parts, digest);
-        }
-        CURRENT.set(new DigestMemo());
-        try {
-            return digest.getAsLong();
-        } finally {
-            CURRENT.set(null);
-        }
+        return CURRENT.isBound()
+                ? CURRENT.get().digest(new Visit(shape, value), depth, parts, digest)
+                : ScopedValue.where(CURRENT, new DigestMemo()).call(digest::getAsLong);
     }
 
     private long digest(Visit visit, int depth, int parts, LongSupplier digest) {

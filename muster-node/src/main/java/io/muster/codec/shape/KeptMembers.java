@@ -34,7 +34,7 @@ public final class KeptMembers {
         }
     };
 
-    private static final ThreadLocal<Boolean> IN_STATE_DIGEST = ThreadLocal.withInitial(() -> false);
+    private static final ScopedValue<Boolean> IN_STATE_DIGEST = ScopedValue.newInstance();
 
     private final Map<Owner, List<Member>> byOwner = new ConcurrentHashMap<>();
     private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
@@ -136,18 +136,12 @@ public final class KeptMembers {
 
     /** Computes the digest of a part of a state. Unlike the hash of an argument, it covers kept members. */
     public static long inStateDigest(LongSupplier digest) {
-        boolean outer = IN_STATE_DIGEST.get();
-        IN_STATE_DIGEST.set(true);
-        try {
-            return digest.getAsLong();
-        } finally {
-            IN_STATE_DIGEST.set(outer);
-        }
+        return ScopedValue.where(IN_STATE_DIGEST, true).call(digest::getAsLong);
     }
 
     /** Returns what the members of an object add to the hash that is being computed. */
     long addedToHash(Object owner) {
-        return used && IN_STATE_DIGEST.get() ? digest(owner) : 0;
+        return used && IN_STATE_DIGEST.isBound() ? digest(owner) : 0;
     }
 
     /** Returns a hash of the members that an object keeps, which is 0 if there are none. */

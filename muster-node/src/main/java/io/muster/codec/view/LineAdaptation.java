@@ -4,7 +4,6 @@ import io.muster.codec.shape.StoredNames;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the current thread convert the lines of an import as a deployment reads stored data: it follows {@code
@@ -12,23 +11,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Other JSON input stays strict, because the log holds some of it, and a person has typed the rest.
  */
-public final class LineAdaptation implements AutoCloseable {
-    private static final ThreadLocal<@Nullable LineAdaptation> CURRENT = new ThreadLocal<>();
+public final class LineAdaptation {
+    private static final ScopedValue<Set<String>> CHANGES = ScopedValue.newInstance();
     private static final int CHANGES_MAX = 100;
-
-    private final Set<String> changes = new TreeSet<>();
 
     private LineAdaptation() {}
 
-    /** Begins to adapt, until the result is closed. */
-    public static LineAdaptation open() {
-        LineAdaptation opened = new LineAdaptation();
-        CURRENT.set(opened);
-        return opened;
+    /** Runs a conversion that adapts, and returns a sentence for each member that it has filled or left out. */
+    public static List<String> run(Runnable conversion) {
+        Set<String> changes = new TreeSet<>();
+        ScopedValue.where(CHANGES, changes).run(conversion);
+        return List.copyOf(changes);
     }
 
     static boolean isOpen() {
-        return CURRENT.get() != null;
+        return CHANGES.isBound();
     }
 
     /** Returns the names under which a line may give something. */
@@ -47,19 +44,8 @@ public final class LineAdaptation implements AutoCloseable {
     }
 
     private static void add(String change) {
-        LineAdaptation open = CURRENT.get();
-        if (open != null && open.changes.size() < CHANGES_MAX) {
-            open.changes.add(change);
+        if (isOpen() && CHANGES.get().size() < CHANGES_MAX) {
+            CHANGES.get().add(change);
         }
-    }
-
-    /** Returns a sentence for each member that was filled or left out. */
-    public List<String> changes() {
-        return List.copyOf(changes);
-    }
-
-    @Override
-    public void close() {
-        CURRENT.remove();
     }
 }

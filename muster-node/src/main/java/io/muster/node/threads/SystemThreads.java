@@ -6,7 +6,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The pools of platform threads for Muster's own work, which all nodes of a process share. Each kind of work has its
@@ -29,7 +28,7 @@ public enum SystemThreads {
      */
     private static final long IDLE_NANOS = 1_500_000_000L;
 
-    private static final ThreadLocal<@Nullable Boolean> OWN_WORK = new ThreadLocal<>();
+    private static final ScopedValue<Boolean> OWN_WORK = ScopedValue.newInstance();
     private static final ScheduledThreadPoolExecutor TIMER = timer();
 
     @SuppressWarnings("ImmutableEnumChecker") // one pool for the process
@@ -49,7 +48,7 @@ public enum SystemThreads {
      * futures of the thread's asynchronous calls are completed on the {@link #CALLBACKS} pool.
      */
     public static boolean callerIsSystem(NodeEnvironment environment) {
-        return OWN_WORK.get() != null && environment.hasSystemThreads();
+        return OWN_WORK.isBound() && environment.hasSystemThreads();
     }
 
     /**
@@ -57,13 +56,7 @@ public enum SystemThreads {
      * calls made meanwhile are completed on the {@link #CALLBACKS} pool instead of on application threads.
      */
     public static <T> T asSystem(Supplier<T> calls) {
-        Boolean outer = OWN_WORK.get();
-        OWN_WORK.set(true);
-        try {
-            return calls.get();
-        } finally {
-            OWN_WORK.set(outer);
-        }
+        return ScopedValue.where(OWN_WORK, true).call(calls::get);
     }
 
     /**
@@ -84,10 +77,7 @@ public enum SystemThreads {
                 .name(name)
                 .daemon()
                 .inheritInheritableThreadLocals(false)
-                .unstarted(() -> {
-                    OWN_WORK.set(true);
-                    task.run();
-                });
+                .unstarted(() -> ScopedValue.where(OWN_WORK, true).run(task));
         thread.setContextClassLoader(SystemThreads.class.getClassLoader());
         return thread;
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestKey {
     /** The keys for the commands of the write that this thread is making. */
-    private static final ThreadLocal<@Nullable Iterator<String>> OPEN = new ThreadLocal<>();
+    private static final ScopedValue<Iterator<String>> OPEN = ScopedValue.newInstance();
 
     /** A call that gets its idempotency key, or null. */
     public interface Keyed<T extends @Nullable Object, X extends Throwable> {
@@ -37,7 +37,7 @@ public final class RequestKey {
 
     /** Returns whether this thread is making the write of a block with a key. */
     public static boolean isOpen() {
-        return OPEN.get() != null;
+        return OPEN.isBound();
     }
 
     /** Passes a call its own key if it has one, and otherwise runs it as the write of the block, with the next key. */
@@ -63,11 +63,11 @@ public final class RequestKey {
         }
         claim.take(name);
         String key = claim.key();
-        OPEN.set(Stream.iterate(0, n -> key != null, n -> n + 1)
+        Iterator<String> keys = Stream.iterate(0, _ -> key != null, n -> n + 1)
                 .map(n -> derive(n + "/" + key))
-                .iterator());
+                .iterator();
         try {
-            return WriteOutcomes.record(call);
+            return ScopedValue.where(OPEN, keys).<T, X>call(() -> WriteOutcomes.record(call));
         } catch (Throwable e) {
             claim.giveBack(WriteOutcomes.of(e));
             if (e instanceof IdempotencyConflictException conflict && key != null) {
@@ -75,8 +75,6 @@ public final class RequestKey {
                 throw new IdempotencyConflictException(key, conflict.commandId().orElse(null));
             }
             throw e;
-        } finally {
-            OPEN.remove();
         }
     }
 
@@ -94,8 +92,7 @@ public final class RequestKey {
      * follow one without effect, so that each repetition passes the same keys until it finds the result.
      */
     public static @Nullable String next() {
-        Iterator<String> keys = OPEN.get();
-        return keys != null && keys.hasNext() ? keys.next() : null;
+        return isOpen() && OPEN.get().hasNext() ? OPEN.get().next() : null;
     }
 
     /** Returns the key of the first command of the block's write, or null if that write is over. */

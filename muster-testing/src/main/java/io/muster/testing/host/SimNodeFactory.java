@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node factory that starts a simulated node when the calling thread is booting an application on a simulated machine.
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimNodeFactory implements NodeFactory {
     private static final int BEFORE_PRODUCTION = 100;
-    private static final ThreadLocal<@Nullable Starter> MACHINE = new ThreadLocal<>();
+    private static final ScopedValue<Starter> MACHINE = ScopedValue.newInstance();
 
     private final NodeFactory production = new RuntimeFactory();
 
@@ -41,13 +40,7 @@ public final class SimNodeFactory implements NodeFactory {
      * machine}, so that it runs in the simulator.
      */
     static <T> T on(Starter machine, Supplier<T> boot) {
-        Starter outer = MACHINE.get();
-        MACHINE.set(machine);
-        try {
-            return boot.get();
-        } finally {
-            MACHINE.set(outer);
-        }
+        return ScopedValue.where(MACHINE, machine).call(boot::get);
     }
 
     @Override
@@ -68,11 +61,10 @@ public final class SimNodeFactory implements NodeFactory {
             long schema,
             Storage storage,
             PeerExtensions peers) {
-        Starter machine = MACHINE.get();
         // A simulated disk replaces any custom storage, because only it can lose and tear writes reproducibly.
-        return machine == null
-                ? production.start(config, groups, kinds, schema, storage, peers)
-                : machine.start(config, groups, schema);
+        return MACHINE.isBound()
+                ? MACHINE.get().start(config, groups, schema)
+                : production.start(config, groups, kinds, schema, storage, peers);
     }
 
     @Override

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplicaScope(
         Object node, String group, @Nullable ApplyContext context, Instant time) {
-    private static final ThreadLocal<@Nullable ReplicaScope> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<ReplicaScope> CURRENT = ScopedValue.newInstance();
 
     /** The code that runs in a scope. */
     @FunctionalInterface
@@ -28,23 +28,16 @@ public record ReplicaScope(
 
     /** Returns the scope of the calling thread, or null. */
     public static @Nullable ReplicaScope current() {
-        return CURRENT.get();
+        return CURRENT.isBound() ? CURRENT.get() : null;
     }
 
     /** Runs {@code body} in this scope. */
     public @Nullable Object run(Body body) throws Throwable {
-        ReplicaScope outer = CURRENT.get();
-        CURRENT.set(this);
         if (context != null) {
             // Decoding runs constructors, which may draw. Some replicas decode a command before they apply it.
             ReplayScope.nextSequence();
         }
-        try {
-            return body.run();
-        } finally {
-            // Set, not remove: after a removal, each command would allocate a new ThreadLocal entry.
-            CURRENT.set(outer);
-        }
+        return ScopedValue.where(CURRENT, this).<@Nullable Object, Throwable>call(body::run);
     }
 
     /** Returns whether this is the scope of an apply, and not of a read. */
@@ -54,7 +47,7 @@ public record ReplicaScope(
 
     /** The context of the entry that the calling thread applies. */
     static ApplyContext applying(String what) {
-        ReplicaScope scope = CURRENT.get();
+        ReplicaScope scope = current();
         ApplyContext context = scope == null ? null : scope.context();
         if (context == null) {
             throw new IllegalStateException(what + " works only while a @Write is applied: "

@@ -148,17 +148,10 @@ final class Delivery implements Activation.Job {
                 WorkKind.ENTITY_CALL,
                 "entity " + entity.address().type(),
                 () -> leader.read(inboxes -> inboxes.message(message.id()) == null));
-        AcceptedWork work = AcceptedWork.begin(null);
-        overload.attach();
-        try {
-            return withNested(
-                    turn.done(method.encodeResult(
-                            entity.invoke(method, message.call().arguments(), arguments))),
-                    turn);
-        } finally {
-            overload.detach();
-            work.end();
-        }
+        return AcceptedWork.run(null, () -> overload.cover(() -> {
+            Object result = entity.invoke(method, message.call().arguments(), arguments);
+            return withNested(turn.done(method.encodeResult(result)), turn);
+        }));
     }
 
     /**

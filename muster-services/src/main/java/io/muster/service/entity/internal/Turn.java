@@ -37,7 +37,7 @@ final class Turn {
     /** The context value of a best-effort call that a repeated request would make again. */
     static final String FORBIDS_WRITES = "muster.forbids-writes";
 
-    private static final ThreadLocal<@Nullable Turn> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<Turn> CURRENT = ScopedValue.newInstance();
     private static final int TELLS_MAX = 1000;
     private static final int NESTED_MAX = 10_000;
     private static final int TELL_BYTES_MAX = 4 << 20;
@@ -52,6 +52,7 @@ final class Turn {
     private final List<InboxCommand.Enqueue> tells = new ArrayList<>();
     private final Map<String, Integer> calls = new HashMap<>();
     private final List<String> nested = new ArrayList<>();
+    private @Nullable Thread thread;
     private @Nullable Bytes saved;
     private @Nullable Connection connection;
     private long tellBytes;
@@ -78,7 +79,8 @@ final class Turn {
     }
 
     static @Nullable Turn current() {
-        return CURRENT.get();
+        // The subtasks of a StructuredTaskScope inherit the binding, but a turn is not thread-safe.
+        return CURRENT.isBound() && Thread.currentThread().equals(CURRENT.get().thread) ? CURRENT.get() : null;
     }
 
     /** Runs the method of the current turn, and refuses its writes if the caller's key cannot reach them. */
@@ -99,12 +101,12 @@ final class Turn {
         Tracer.Span span = span(context);
         Runnable deactivate = span.activate();
         String error = null;
-        CURRENT.set(this);
+        thread = Thread.currentThread();
         try {
-            return entity.type().container().run(() -> {
+            return ScopedValue.where(CURRENT, this).call(() -> entity.type().container().run(() -> {
                 checkShardGroup();
                 return worker.registry().contexts().run(context, code);
-            });
+            }));
         } catch (Exception e) {
             // Records only the class name, because the message may quote a sensitive argument.
             error = e.getClass().getName();
@@ -112,7 +114,6 @@ final class Turn {
         } finally {
             deactivate.run();
             span.end(error);
-            CURRENT.remove();
             // Clears an interrupt that user code may have left. The leader's state shows whether Muster requested a
             // stop.
             Thread.interrupted();

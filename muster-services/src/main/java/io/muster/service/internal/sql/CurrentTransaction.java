@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The transaction of the calling thread: that of JTA, or else that of a running SQL step. Thread-safe. */
 public final class CurrentTransaction {
-    private static final ThreadLocal<@Nullable Step> STEP = new ThreadLocal<>();
+    private static final ScopedValue<Step> STEP = ScopedValue.newInstance();
 
     private final Supplier<Transactions> container;
 
@@ -25,11 +25,9 @@ public final class CurrentTransaction {
     /** Runs an SQL step, including its commit or rollback. */
     static SqlSteps.Result ofStep(Supplier<SqlSteps.Result> attempt) {
         Step step = new Step();
-        STEP.set(step);
         try {
-            return attempt.get();
+            return ScopedValue.where(STEP, step).call(attempt::get);
         } finally {
-            STEP.remove();
             step.listeners.forEach(Runnable::run);
         }
     }
@@ -44,7 +42,7 @@ public final class CurrentTransaction {
         } catch (RuntimeException | LinkageError e) {
             Driver.LOG.log(Level.DEBUG, "the transaction manager has not answered", e);
         }
-        return STEP.get();
+        return STEP.isBound() ? STEP.get() : null;
     }
 
     /**

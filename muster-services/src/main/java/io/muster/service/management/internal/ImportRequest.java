@@ -77,11 +77,9 @@ final class ImportRequest {
         List<String> source = Stream.of("bean", "group", "field", "collection", "entity")
                 .map(line::text)
                 .toList();
-        try (LineAdaptation adaptation = LineAdaptation.open()) {
-            shares.computeIfAbsent(source, unused -> target(line).map(target -> new Share<>(target)))
-                    .ifPresentOrElse(share -> add(share, line), () -> dropped.set(lines++));
-            changes.addAll(adaptation.changes());
-        }
+        changes.addAll(LineAdaptation.run(
+                () -> shares.computeIfAbsent(source, _ -> target(line).map(target -> new Share<>(target)))
+                        .ifPresentOrElse(share -> add(share, line), () -> dropped.set(lines++))));
     }
 
     private <E> void add(Share<E> share, ExportLine line) {

@@ -298,12 +298,10 @@ final class ScheduleLoop {
         // A run waits like accepted work. It gets no reserve, because a schedule never runs out of new work.
         OverloadWait overload =
                 stalls.newWait(group.host(), WorkKind.SCHEDULE, "schedule " + Namespace.plain(name), tenure::cancelled);
-        overload.attach();
-        Throwable failure = context.attempt(() -> {
+        Throwable failure = context.attempt(() -> overload.<@Nullable Void, Exception>cover(() -> {
             registration.task().run(context);
             return null;
-        });
-        overload.detach();
+        }));
         registration.runningSince().set(null);
         current = null;
         if (tenure.aborted()) {

@@ -166,11 +166,9 @@ final class DurableConsumer<T> {
         // The handled messages may occupy the heap that the handler waits for.
         overload.beforePause(this::tryCommit);
         Runnable leaveGate = stalls.gate().enter(group.node());
-        overload.attach();
         try {
-            return deliver(page, held, interrupted);
+            return overload.cover(() -> deliver(page, held, interrupted));
         } finally {
-            overload.detach();
             leaveGate.run();
         }
     }
@@ -228,7 +226,6 @@ final class DurableConsumer<T> {
         } catch (RuntimeException e) {
             throw new HandlerFailure(page.offset(position), e);
         }
-        AcceptedWork work = AcceptedWork.begin(topic.name());
         try {
             if (message.missed() > 0) {
                 String warning = ServiceCodes.MESSAGES_TRIMMED + " consumer '" + name + "' missed " + message.missed()
@@ -237,13 +234,15 @@ final class DurableConsumer<T> {
                 Driver.LOG.log(Level.WARNING, warning);
                 topic.consumers().stalls().listWarning(subject(), warning);
             }
-            handler.handle(message);
+            AcceptedWork.run(topic.name(), () -> {
+                handler.handle(message);
+                return message;
+            });
         } catch (Throwable e) {
             throw new HandlerFailure(
                     page.offset(position),
                     Secrets.masked(UserFailures.unlessCrash(e), SensitiveValues.in(message.value())));
         } finally {
-            work.end();
             // Clears any interrupt that the handler has left, which would end the consumer's loop. If the lock was
             // lost, the loop ends anyway.
             Thread.interrupted();

@@ -41,12 +41,7 @@ final class StartDestination implements Destination {
             doubtful = receiver.lastOfUnknownTypes(group);
             term = current;
         }
-        AcceptedWork work = AcceptedWork.begin(null);
-        try {
-            return receiver.deliver(channel(target), items(waiting), doubtful);
-        } finally {
-            work.end();
-        }
+        return AcceptedWork.run(null, () -> receiver.deliver(channel(target), items(waiting), doubtful));
     }
 
     private String channel(EventOutbox.Target target) {

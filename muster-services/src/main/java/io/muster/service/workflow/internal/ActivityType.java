@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -205,24 +206,14 @@ public final class ActivityType implements RecordedArguments.Callee {
 
     /** Runs one attempt on this thread, and returns the encoded result. */
     public Bytes attempt(Bytes encoded, Attempt context) throws Exception {
-        Object value;
-        CurrentActivity.set(context);
-        AcceptedWork work = AcceptedWork.begin(null);
         Attempt.Environment environment = context.environment();
-        environment.overload().attach();
-        try {
-            value = environment
-                    .catalog()
-                    .contexts()
-                    .<@Nullable Object>run(
-                            environment.context(),
-                            () -> InternalCallers.<@Nullable Object>run(
-                                    () -> body.call(arguments.decode(encoded.array()))));
-        } finally {
-            environment.overload().detach();
-            work.end();
-            CurrentActivity.set(null);
-        }
+        Callable<@Nullable Object> code =
+                () -> InternalCallers.<@Nullable Object>run(() -> body.call(arguments.decode(encoded.array())));
+        ScopedValue.CallableOp<@Nullable Object, Exception> inContexts =
+                () -> environment.catalog().contexts().<@Nullable Object>run(environment.context(), code);
+        Object value = CurrentActivity.of(context)
+                .<@Nullable Object, Exception>call(
+                        () -> AcceptedWork.run(null, () -> environment.overload().cover(inContexts)));
         try {
             return Payloads.encode(resultLabel, () -> result.encodeStored(value));
         } catch (ServiceException e) {

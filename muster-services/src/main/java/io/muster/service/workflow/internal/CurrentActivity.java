@@ -3,28 +3,27 @@ package io.muster.service.workflow.internal;
 import io.muster.service.workflow.ActivityContext;
 import java.sql.Connection;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** An activity context that describes the attempt of the calling thread. */
 public final class CurrentActivity implements ActivityContext {
     /** The only instance. */
     public static final ActivityContext INSTANCE = new CurrentActivity();
 
-    private static final ThreadLocal<@Nullable ActivityContext> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<ActivityContext> CURRENT = ScopedValue.newInstance();
 
     private CurrentActivity() {}
 
-    static void set(@Nullable ActivityContext context) {
-        CURRENT.set(context);
+    /** Returns the binding under which the code of an attempt runs. */
+    static ScopedValue.Carrier of(ActivityContext attempt) {
+        return ScopedValue.where(CURRENT, attempt);
     }
 
     private static ActivityContext current() {
-        ActivityContext context = CURRENT.get();
-        if (context == null) {
+        if (!CURRENT.isBound()) {
             throw Refusals.misuse("this thread runs no activity: use ActivityContext only in an activity that a"
                     + " workflow has called, and on its own thread");
         }
-        return context;
+        return CURRENT.get();
     }
 
     @Override
