@@ -4,16 +4,14 @@ import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codes.NodeCodes;
-import io.muster.log.AtomicFiles;
+import io.muster.log.ChecksumLayout;
 import io.muster.log.LogDevice;
 import io.muster.node.telemetry.NodeLogger;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * The file that holds the {@link ReplicaBuilds} of each static group. Thread-safe.
@@ -44,24 +42,19 @@ public final class BuildsFile {
     }
 
     private void read() {
-        try (LogDevice.File file = files.open(NAME)) {
-            ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(file.size(), Integer.BYTES, BYTES_MAX));
-            file.read(0, bytes);
-            int length = bytes.capacity() - Integer.BYTES;
-            Unpacker in = new Unpacker(bytes.array(), Integer.BYTES, length);
-            boolean own = bytes.getInt(0) == checksum(bytes.array(), Integer.BYTES) && in.integer() == directoryId;
+        byte[] content = ChecksumLayout.FIRST.read(files, NAME, BYTES_MAX);
+        if (content == null) {
+            return;
+        }
+        try {
+            Unpacker in = new Unpacker(content);
+            boolean own = in.integer() == directoryId;
             while (own && in.remaining() > 0) {
                 groups.put(in.integer(1, Integer.MAX_VALUE), new ReplicaBuilds(this::save).read(in));
             }
         } catch (MalformedValueException e) {
             groups.clear();
         }
-    }
-
-    private static int checksum(byte[] bytes, int from) {
-        CRC32C sum = new CRC32C();
-        sum.update(bytes, from, bytes.length - from);
-        return (int) sum.getValue();
     }
 
     /** Returns the build history of a group. None is stored for a group created at run time. */
@@ -85,13 +78,8 @@ public final class BuildsFile {
             out.integer(group);
             history.write(out);
         });
-        byte[] content = out.toByteArray();
         try {
-            AtomicFiles.replace(
-                    files,
-                    NAME,
-                    ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)),
-                    ByteBuffer.wrap(content));
+            ChecksumLayout.FIRST.replace(files, NAME, out.toByteArray());
         } catch (UncheckedIOException e) {
             LOG.log(
                     Level.WARNING,

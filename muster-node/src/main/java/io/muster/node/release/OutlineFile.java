@@ -5,11 +5,10 @@ import io.muster.StorageException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codes.NodeCodes;
-import io.muster.log.AtomicFiles;
+import io.muster.log.ChecksumLayout;
 import io.muster.log.LogDevice;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.telemetry.NodeLogger;
-import io.muster.record.RecordFormat;
 import io.muster.release.CodeOutline;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -70,11 +69,9 @@ public final class OutlineFile {
     }
 
     private void read() {
-        try (LogDevice.File file = files.open(NAME)) {
-            ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(file.size(), Integer.BYTES, BYTES_MAX));
-            file.read(0, bytes);
-            byte[] content = Arrays.copyOfRange(bytes.array(), Integer.BYTES, bytes.capacity());
-            if (content.length == 0 || bytes.getInt(0) != checksum(content)) {
+        try {
+            byte[] content = ChecksumLayout.FIRST.read(files, NAME, BYTES_MAX);
+            if (content == null || content.length == 0) {
                 return;
             }
             Unpacker in = new Unpacker(content);
@@ -99,10 +96,6 @@ public final class OutlineFile {
             failure.initCause(e);
             throw failure;
         }
-    }
-
-    private static int checksum(byte[] content) {
-        return RecordFormat.crc(ByteBuffer.wrap(content), 0, content.length);
     }
 
     private Group of(int group) {
@@ -219,11 +212,7 @@ public final class OutlineFile {
         byte[] content = out.toByteArray();
         try {
             if (!Arrays.equals(content, stored)) {
-                AtomicFiles.replace(
-                        files,
-                        NAME,
-                        ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content)),
-                        ByteBuffer.wrap(content));
+                ChecksumLayout.FIRST.replace(files, NAME, content);
                 stored = content;
             }
         } catch (UncheckedIOException e) {

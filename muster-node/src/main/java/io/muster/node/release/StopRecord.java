@@ -1,7 +1,7 @@
 package io.muster.node.release;
 
+import io.muster.log.ChecksumLayout;
 import io.muster.log.LogDevice;
-import io.muster.record.RecordFormat;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +33,13 @@ record StopRecord(long directoryId, long release, long opened, long lastCommand)
         if (!files.exists(name(group.id()))) {
             return null;
         }
-        ByteBuffer in = ByteBuffer.allocate(CONTENT + Integer.BYTES);
-        try (LogDevice.File file = files.open(name(group.id()))) {
-            file.read(0, in);
-        }
-        StopRecord found = new StopRecord(in.getLong(0), in.getLong(8), in.getLong(16), in.getLong(24));
-        if (in.getInt(CONTENT) == RecordFormat.crc(in, 0, CONTENT)
-                && found.directoryId == directoryId
-                && found.release != group.own()) {
-            return found;
+        byte[] content = ChecksumLayout.LAST.read(files, name(group.id()), CONTENT + Integer.BYTES);
+        if (content != null && content.length == CONTENT) {
+            ByteBuffer in = ByteBuffer.wrap(content);
+            StopRecord found = new StopRecord(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+            if (found.directoryId == directoryId && found.release != group.own()) {
+                return found;
+            }
         }
         delete(files, group.id());
         return null;
@@ -56,11 +54,10 @@ record StopRecord(long directoryId, long release, long opened, long lastCommand)
         if (files.exists(name(group))) {
             delete(files, group);
         }
-        ByteBuffer out = ByteBuffer.allocate(CONTENT + Integer.BYTES);
+        ByteBuffer out = ByteBuffer.allocate(CONTENT);
         out.putLong(directoryId).putLong(release).putLong(opened).putLong(lastCommand);
-        out.putInt(CONTENT, RecordFormat.crc(out, 0, CONTENT));
         try (LogDevice.File file = files.create(name(group), 0)) {
-            file.write(0, out.clear());
+            file.write(0, ChecksumLayout.LAST.seal(out.array()));
             file.force();
         }
         files.forceDirectory(DIRECTORY);

@@ -4,7 +4,7 @@ import io.muster.DeploymentRejectedException;
 import io.muster.Outcome;
 import io.muster.StorageException;
 import io.muster.codes.NodeCodes;
-import io.muster.log.AtomicFiles;
+import io.muster.log.ChecksumLayout;
 import io.muster.log.LogDevice;
 import io.muster.log.LogStore;
 import io.muster.log.NoSpaceException;
@@ -12,13 +12,13 @@ import io.muster.node.peer.NodeMetadata;
 import io.muster.raft.EntryId;
 import io.muster.raft.HardState;
 import io.muster.raft.Write;
-import io.muster.record.RecordFormat;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores in {@code placement.state} the term, the vote and a voting restriction for each shard whose log this node has
@@ -42,7 +42,6 @@ public final class ReplicaFloors {
     public static final long NONE = -1;
 
     private static final String NAME = "placement.state";
-    private static final String NEW = NAME + ".tmp";
     private static final long MAGIC = 0x4D5553544552504CL;
     private static final int HEAD = 16;
     private static final int ROW = 28;
@@ -67,11 +66,7 @@ public final class ReplicaFloors {
     public static ReplicaFloors read(LogDevice device) {
         ReplicaFloors floors = new ReplicaFloors(device);
         if (device.exists(NAME)) {
-            try (LogDevice.File file = device.open(NAME)) {
-                ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
-                file.read(0, bytes);
-                floors.decode(bytes.clear());
-            }
+            floors.decode(ChecksumLayout.LAST.read(device, NAME, BYTES_MAX));
         }
         return floors;
     }
@@ -98,13 +93,13 @@ public final class ReplicaFloors {
         return floors;
     }
 
-    private void decode(ByteBuffer bytes) {
-        int end = bytes.limit() - Integer.BYTES;
+    private void decode(byte @Nullable [] content) {
+        ByteBuffer bytes = content == null ? ByteBuffer.allocate(0) : ByteBuffer.wrap(content);
+        int end = bytes.limit();
         if (end < HEAD
                 || bytes.getLong() != MAGIC
                 || bytes.getInt() != 1
-                || HEAD + (long) ROW * bytes.getInt() != end
-                || bytes.getInt(end) != RecordFormat.crc(bytes, 0, end)) {
+                || HEAD + (long) ROW * bytes.getInt() != end) {
             throw new StorageException(
                     StorageException.Reason.CORRUPT,
                     Outcome.DEFINITE,
@@ -118,13 +113,11 @@ public final class ReplicaFloors {
     }
 
     private void store(Map<Integer, Row> next) {
-        ByteBuffer bytes = ByteBuffer.allocate(HEAD + ROW * next.size() + Integer.BYTES);
+        ByteBuffer bytes = ByteBuffer.allocate(HEAD + ROW * next.size());
         bytes.putLong(MAGIC).putInt(1).putInt(next.size());
         next.forEach((group, row) ->
                 bytes.putInt(group).putLong(row.term).putLong(row.vote).putLong(row.floor));
-        int end = bytes.position();
-        bytes.putInt(end, RecordFormat.crc(bytes, 0, end));
-        AtomicFiles.replace(device, NAME, NEW, 0, file -> file.write(0, bytes.clear()));
+        ChecksumLayout.LAST.replace(device, NAME, bytes.array());
         rows = next;
     }
 

@@ -3,7 +3,7 @@ package io.muster.node.voiding;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codes.NodeCodes;
-import io.muster.log.AtomicFiles;
+import io.muster.log.ChecksumLayout;
 import io.muster.log.LogDevice;
 import io.muster.log.NoSpaceException;
 import io.muster.node.telemetry.NodeLogger;
@@ -11,11 +11,9 @@ import io.muster.raft.EntryId;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * The file in which a node keeps its promises never to make a write visible, and the write at which each group has
@@ -61,29 +59,20 @@ final class PromiseFile {
     }
 
     private void read() {
-        try (LogDevice.File file = files.open(NAME)) {
-            ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(file.size(), Integer.BYTES, BYTES_MAX));
-            file.read(0, bytes);
-            if (bytes.getInt(0) != checksum(bytes.array(), Integer.BYTES)) {
-                LOG.log(
-                        Level.WARNING,
-                        NodeCodes.LOG_DAMAGED + " the file " + NAME + " is damaged: voided writes are tried again");
-                return;
-            }
-            Unpacker in = new Unpacker(bytes.array(), Integer.BYTES, bytes.capacity() - Integer.BYTES);
-            while (in.remaining() > 0) {
-                int group = in.integer(Integer.MIN_VALUE, Integer.MAX_VALUE);
-                EntryId write = new EntryId(in.integer(), in.integer());
-                long kind = in.integer();
-                found.add(new Note(group, write, kind == PROMISED, kind == OVERDUE));
-            }
+        byte[] content = ChecksumLayout.FIRST.read(files, NAME, BYTES_MAX);
+        if (content == null) {
+            LOG.log(
+                    Level.WARNING,
+                    NodeCodes.LOG_DAMAGED + " the file " + NAME + " is damaged: voided writes are tried again");
+            return;
         }
-    }
-
-    private static int checksum(byte[] bytes, int from) {
-        CRC32C sum = new CRC32C();
-        sum.update(bytes, from, bytes.length - from);
-        return (int) sum.getValue();
+        Unpacker in = new Unpacker(content);
+        while (in.remaining() > 0) {
+            int group = in.integer(Integer.MIN_VALUE, Integer.MAX_VALUE);
+            EntryId write = new EntryId(in.integer(), in.integer());
+            long kind = in.integer();
+            found.add(new Note(group, write, kind == PROMISED, kind == OVERDUE));
+        }
     }
 
     /** Returns the notes of a group that earlier processes have left. */
@@ -122,13 +111,8 @@ final class PromiseFile {
             out.integer(each.write.term());
             out.integer(each.promised ? PROMISED : each.overdue ? OVERDUE : FAILED);
         }
-        byte[] content = out.toByteArray();
         try {
-            AtomicFiles.replace(
-                    files,
-                    NAME,
-                    ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)),
-                    ByteBuffer.wrap(content));
+            ChecksumLayout.FIRST.replace(files, NAME, out.toByteArray());
         } catch (UncheckedIOException e) {
             uncertain |= !(e instanceof NoSpaceException);
             throw e;

@@ -1,14 +1,11 @@
 package io.muster.service.internal.builds;
 
 import io.muster.MusterConfig;
-import io.muster.log.AtomicFiles;
+import io.muster.log.ChecksumLayout;
 import io.muster.log.FileDevice;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes a small file that ends with the checksum of its content. */
@@ -22,27 +19,14 @@ final class CheckedFile {
     }
 
     static byte[] read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        byte[] body = Arrays.copyOf(bytes, Math.max(0, bytes.length - Integer.BYTES));
-        if (!Arrays.equals(bytes, withChecksum(body))) {
+        byte[] body = ChecksumLayout.LAST.content(Files.readAllBytes(file));
+        if (body == null) {
             throw new IOException("its checksum is wrong");
         }
         return body;
     }
 
     static void replace(Path file, byte[] body) {
-        AtomicFiles.replace(
-                new FileDevice(file.resolveSibling("")),
-                String.valueOf(file.getFileName()),
-                ByteBuffer.wrap(withChecksum(body)));
-    }
-
-    private static byte[] withChecksum(byte[] body) {
-        CRC32C crc = new CRC32C();
-        crc.update(body);
-        return ByteBuffer.allocate(body.length + Integer.BYTES)
-                .put(body)
-                .putInt((int) crc.getValue())
-                .array();
+        ChecksumLayout.LAST.replace(new FileDevice(file.resolveSibling("")), String.valueOf(file.getFileName()), body);
     }
 }
