@@ -20,14 +20,15 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the beginning of live values to a tree for JSON, with sensitive members masked. Unlike {@link JsonView}, it
- * visits only what it shows, so a value may be huge or cyclic. Used by one thread, for one result.
+ * Converts the beginning of live values to a tree for JSON, with sensitive members masked. It visits only what it shows,
+ * so a value may be huge or cyclic. Used by one thread, for one result.
  */
-public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException> {
+public sealed class Excerpt extends ValueWalk<@Nullable Object, RuntimeException> permits JsonView {
     /** The maximum number of elements shown per collection when a replicated command is displayed as JSON. */
     public static final int COMMAND_ELEMENTS = 100;
 
@@ -62,9 +63,14 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
         this.budget = budget;
     }
 
-    /** Returns an excerpt whose limits are so high that it truncates only a cycle or a long chain of objects. */
+    /** Creates an excerpt whose limits are so high that it truncates only a cycle or a long chain of objects. */
+    Excerpt() {
+        this(Integer.MAX_VALUE, Integer.MAX_VALUE, UNCUT_DEPTH, Integer.MAX_VALUE);
+    }
+
+    /** Returns an excerpt that truncates only a cycle or a long chain of objects. */
     static Excerpt uncut() {
-        return new Excerpt(Integer.MAX_VALUE, Integer.MAX_VALUE, UNCUT_DEPTH, Integer.MAX_VALUE);
+        return new Excerpt();
     }
 
     /** Returns a tree of maps, lists and scalars as JSON. */
@@ -152,18 +158,24 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
             return Cycles.REPEATED;
         }
         Members members = Subclasses.shownMembers(shape, value);
+        Set<String> described = described(members);
         Map<String, @Nullable Object> shown = new LinkedHashMap<>();
         for (int i = 0; i < members.count(); i++) {
             Members.Member member = members.member(i);
             budget -= member.name().length() + VALUE_COST;
             shown.put(
                     member.name(),
-                    member.sensitive()
+                    member.sensitive() || described.contains(member.names().stored())
                             ? Masks.HIDDEN
                             : value(member.shape(), member.getter().get(value)));
         }
         cycles.leave(value);
         return shown;
+    }
+
+    /** Returns the stored names of the members that are masked although this build does not mark them. */
+    Set<String> described(Members members) {
+        return Set.of();
     }
 
     @Override

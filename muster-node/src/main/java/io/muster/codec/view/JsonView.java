@@ -1,15 +1,10 @@
 package io.muster.codec.view;
 
-import io.muster.codec.shape.JsonLikeShape;
 import io.muster.codec.shape.JsonShape;
 import io.muster.codec.shape.Members;
-import io.muster.codec.shape.Shape;
-import io.muster.codec.shape.Subclasses;
-import io.muster.codec.shape.ValueWalk;
 import io.muster.codec.type.Masks;
 import io.muster.json.JsonText;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,8 +14,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Converts values to trees for {@link JsonText}, with their sensitive members masked. Used by one thread, once. */
-final class JsonView extends ValueWalk<@Nullable Object, RuntimeException> {
+/**
+ * Converts whole values to trees for {@link JsonText}, with their sensitive members masked. Unlike any other {@link
+ * Excerpt}, it shows byte arrays and opaque values, and also masks the members that descriptions name. Used by one
+ * thread, once.
+ */
+final class JsonView extends Excerpt {
     /** The name of the JSON property that gives the concrete subclass of a sealed type. */
     static final String TYPE = "@type";
 
@@ -31,23 +30,14 @@ final class JsonView extends ValueWalk<@Nullable Object, RuntimeException> {
     static final String VALUE = "@value";
 
     private final Masks masks;
-    private final Cycles cycles = new Cycles();
-    private int depth;
 
     JsonView(Masks masks) {
         this.masks = masks;
     }
 
-    /** Converts a value to a JSON tree of maps, lists and scalars. */
     @Override
-    protected @Nullable Object value(Shape<?> shape, @Nullable Object value) {
-        if (value == null || depth == Excerpt.UNCUT_DEPTH) {
-            return value == null ? null : Excerpt.OMITTED;
-        }
-        depth++;
-        Object tree = visit(shape, value);
-        depth--;
-        return tree;
+    Set<String> described(Members members) {
+        return masks.hidden(members.owner(), members.storedNames());
     }
 
     @Override
@@ -103,31 +93,6 @@ final class JsonView extends ValueWalk<@Nullable Object, RuntimeException> {
         return tree == null || isUntyped(tree) ? tree : Excerpt.OPAQUE;
     }
 
-    @Override
-    protected Object object(Shape<?> shape, Members declared, Object value) {
-        if (!cycles.enter(shape, value)) {
-            return Cycles.REPEATED;
-        }
-        Members members = Subclasses.shownMembers(shape, value);
-        Set<String> described = masks.hidden(members.owner(), members.storedNames());
-        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
-        for (int i = 0; i < members.count(); i++) {
-            Members.Member member = members.member(i);
-            boolean hide =
-                    member.sensitive() || described.contains(member.names().stored());
-            tree.put(
-                    member.name(),
-                    hide ? Masks.HIDDEN : value(member.shape(), member.getter().get(value)));
-        }
-        cycles.leave(value);
-        return tree;
-    }
-
-    @Override
-    protected Object variant(Class<?> type, @Nullable Shape<?> shape, Object value) {
-        return tagged(type, visit(shape == null ? JsonLikeShape.INSTANCE : shape, value));
-    }
-
     /** Adds the class of a sealed type's value to its tree. */
     static Object tagged(Class<?> type, @Nullable Object body) {
         Map<Object, @Nullable Object> tree = new LinkedHashMap<>();
@@ -138,20 +103,6 @@ final class JsonView extends ValueWalk<@Nullable Object, RuntimeException> {
             tree.put(VALUE, body);
         }
         return tree;
-    }
-
-    @Override
-    protected Object elements(Shape<?> inner, Collection<?> values) {
-        List<@Nullable Object> tree = new ArrayList<>();
-        values.forEach(element -> tree.add(value(inner, element)));
-        return tree;
-    }
-
-    @Override
-    protected Object entries(Shape<?> keys, Shape<?> inner, Map<?, ?> map) {
-        List<List<@Nullable Object>> pairs = new ArrayList<>();
-        map.forEach((key, value) -> pairs.add(Arrays.asList(value(keys, key), value(inner, value))));
-        return byKey(pairs);
     }
 
     /** Converts key-value pairs to a JSON object. Returns the list unchanged if a key is null, a map or a list. */
