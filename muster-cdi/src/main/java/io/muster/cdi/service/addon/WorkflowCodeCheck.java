@@ -11,6 +11,7 @@ import io.muster.cdi.extension.model.Reviews;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.flow.CallChain;
+import io.muster.cdi.extension.validation.flow.CallTable;
 import io.muster.cdi.extension.validation.flow.InjectedBeans;
 import io.muster.cdi.extension.validation.flow.Nondeterminism;
 import io.muster.cdi.extension.validation.flow.ReceiverWalk;
@@ -139,7 +140,7 @@ final class WorkflowCodeCheck {
         }
         for (ReceiverWalk.Call call : calls) {
             ClassFile.Use use = call.use();
-            String remedy = ThreadStarts.matches(call.owner(), use) ? NO_THREADS : remedy(use);
+            String remedy = CallTable.startsThread(call.owner(), use) ? NO_THREADS : remedy(use);
             if (remedy != null) {
                 findings.add("calls " + use.owner().substring(use.owner().lastIndexOf('/') + 1) + "." + use.name()
                         + place(method) + remedy);

@@ -27,6 +27,30 @@ public final class CallTable {
         }
     }
 
+    /** The calls that hand work to another thread, and do not wait for it. */
+    private static final Rule THREADS = new Rule(
+            Kind.THREADS,
+            "java/lang/Thread[\\w$]*\\.start(VirtualThread)?\\(",
+            "io/smallrye/mutiny/[\\w/]+\\.(emitOn|runSubscriptionOn|delayIt|ifNoItem|withBackOff|ticks)\\(",
+            "java/util/concurrent/CompletableFuture\\.\\w+Async\\(",
+            "java/util/concurrent/\\w*Executor\\w*\\.(execute\\(|submit|schedule)");
+
+    /** The other calls that use other threads. A write may use them correctly, so they only cause a warning there. */
+    private static final Rule PARALLEL = new Rule(
+            Kind.UNKNOWN,
+            "java/(util/(Collection\\.parallelStream|stream/BaseStream\\.parallel)|net/http/HttpClient\\.sendAsync)\\(",
+            "java/util/(Timer\\.schedule|Arrays\\.parallel|stream/Gatherers\\.mapConcurrent\\()",
+            "java/util/concurrent/(Executor\\.(invoke|(lazy|external)Submit|\\w+Async\\()"
+                    + "|CompletionStage\\.(\\w+Async|orTimeout|completeOnTimeout)\\("
+                    + "|CompletionService\\.submit|ForkJoinTask\\.(fork|invokeAll)\\(|StructuredTaskScope\\.fork"
+                    + "|SubmissionPublisher\\.(submit|offer|consume|subscribe)\\("
+                    + "|ConcurrentHashMap\\.(forEach|search|reduce)\\w*\\(J)",
+            "jakarta/(enterprise/event/Event\\.fireAsync|ejb/TimerService\\.create|servlet/AsyncContext\\.start\\("
+                    + "|ws/rs/client/Invocation(\\$Builder)?\\.(async|rx|submit)\\()",
+            "(reactor/core|io/reactivex)/[\\w/$]+\\.(subscribeOn|publishOn|observeOn|runOn|interval|delay\\w*)\\(",
+            "io/helidon/(common/reactive/[\\w/$]+\\.(observeOn|interval|timer)\\(|faulttolerance/Async\\.invoke)",
+            "io/vertx/[\\w/$]+\\.(executeBlocking\\w*|runOnContext|setTimer|setPeriodic)\\(");
+
     private static final List<Rule> RULES = List.of(
             new Rule(
                     Kind.CLOCK,
@@ -57,12 +81,7 @@ public final class CallTable {
                     "java/net/Socket\\.<init>",
                     "javax?/sql/(DriverManager|DataSource)\\.getConnection",
                     "java/lang/(ProcessBuilder\\.start|Runtime\\.exec)"),
-            new Rule(
-                    Kind.THREADS,
-                    "java/lang/Thread[\\w$]*\\.start",
-                    "io/smallrye/mutiny/[\\w/]+\\.(emitOn|runSubscriptionOn|delayIt|ifNoItem|withBackOff|ticks)\\(",
-                    "java/util/concurrent/CompletableFuture\\.\\w+Async\\(",
-                    "java/util/concurrent/\\w*Executor\\w*\\.(execute|submit|schedule)"),
+            THREADS,
             new Rule(
                     Kind.ENVIRONMENT,
                     "io/opentelemetry/api/trace/SpanContext\\.get",
@@ -113,7 +132,10 @@ public final class CallTable {
                     "io/opentelemetry/api/metrics/\\w+\\.buildWithCallback"),
             new Rule(Kind.HINT, "io/muster/service/topic/TransientTopic\\.publish\\("),
             new Rule(Kind.SERVICE, "io/muster/service/\\w+/[\\w$]+\\."),
+            // This call uses other threads, but its result is that of a plain sort.
+            new Rule(Kind.SAFE, "java/util/Arrays\\.parallelSort"),
             // The exceptions to the safe rows.
+            PARALLEL,
             new Rule(
                     Kind.UNKNOWN,
                     "java/util/(ServiceLoader|Timer|\\w*ResourceBundle|WeakHashMap|Observable|zip/ZipFile)\\b",
@@ -270,6 +292,14 @@ public final class CallTable {
             }
         }
         return Kind.UNKNOWN;
+    }
+
+    /** Returns whether a call runs code on another thread. The call may name a subtype of a listed class. */
+    public static boolean startsThread(Class<?> owner, ClassFile.Use call) {
+        return CopyObjects.supertypes(owner).stream()
+                .map(type -> type.getName().replace('.', '/') + "." + call.method())
+                .anyMatch(text -> THREADS.call().matcher(text).lookingAt()
+                        || PARALLEL.call().matcher(text).lookingAt());
     }
 
     /**
