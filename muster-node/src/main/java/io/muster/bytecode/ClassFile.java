@@ -28,7 +28,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -248,7 +247,7 @@ public final class ClassFile {
 
     /** Returns the names of the variables that are in scope at the first instruction of a method, by slot. */
     synchronized Map<Integer, String> initialVariables(String nameAndDescriptor) {
-        return Stream.ofNullable(codes.get(nameAndDescriptor))
+        return Optional.ofNullable(codes.get(nameAndDescriptor)).stream()
                 .flatMap(code -> code.findAttributes(Attributes.localVariableTable()).stream())
                 .flatMap(table -> table.localVariables().stream())
                 .filter(variable -> variable.startPc() == 0)

@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the beginning of live values to a tree for JSON, with sensitive members masked. It visits only what it shows,
- * so a value may be huge or cyclic. Used by one thread, for one result.
+ * Converts the beginning of live values to a tree for JSON, with sensitive members masked. It visits only what it
+ * shows, so a value may be huge or cyclic. Used by one thread, for one result.
  */
 public sealed class Excerpt extends ValueWalk<@Nullable Object, RuntimeException> permits JsonView {
     /** The maximum number of elements shown per collection when a replicated command is displayed as JSON. */

@@ -146,7 +146,7 @@ public final class ReceiverWalk {
         }
     }
 
-    /** Returns the fields that a method reads with {@link Opcodes#GETFIELD} or {@link Opcodes#GETSTATIC}. */
+    /** Returns the fields that a method reads with {@link Opcode#GETFIELD} or {@link Opcode#GETSTATIC}. */
     static List<Field> fieldsRead(Class<?> type, MethodBody body, Opcode opcode) {
         List<Field> read = new ArrayList<>();
         for (MethodBody.Instruction instruction : body.instructions()) {

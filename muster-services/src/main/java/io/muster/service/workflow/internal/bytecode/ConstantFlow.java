@@ -83,7 +83,8 @@ final class ConstantFlow {
             case DUP -> stack.add(stack.isEmpty() ? Set.of() : stack.getLast());
             case GETSTATIC, PUTSTATIC, GETFIELD, PUTFIELD ->
                 access(opcode, Objects.requireNonNull(instruction.use()));
-            case INVOKEVIRTUAL, INVOKESPECIAL, INVOKESTATIC, INVOKEINTERFACE, INVOKEDYNAMIC -> invoke(opcode, Objects.requireNonNull(instruction.use()));
+            case INVOKEVIRTUAL, INVOKESPECIAL, INVOKESTATIC, INVOKEINTERFACE, INVOKEDYNAMIC ->
+                invoke(opcode, Objects.requireNonNull(instruction.use()));
             case MULTIANEWARRAY -> grow(1 - operand);
             default -> grow(Opcodes.stackGrowth(opcode));
         }
