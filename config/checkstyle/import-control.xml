@@ -154,6 +154,10 @@
   <subpackage name="bytecode">
     <allow pkg="io.muster.bytecode"/>
   </subpackage>
+  <subpackage name="question">
+    <allow class="io.muster.codec.TypeCodec"/>
+    <allow pkg="io.muster" exact-match="true"/>
+  </subpackage>
   <subpackage name="status">
     <allow pkg="io.muster.read"/>
     <allow pkg="io.muster" exact-match="true"/>
@@ -331,6 +335,7 @@
 
   <!-- The services see the API, the ports and the codec of the node. PackageCirclesTest forbids cycles among them. -->
   <subpackage name="service">
+    <allow pkg="io.muster.question"/>
     <allow pkg="io.muster.auth"/>
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read|codec|release|inspect|status)" regex="true" exact-match="true"/>

@@ -83,10 +83,10 @@ final class ReadRouting {
             CompletableFuture<byte[]> answer = reads.serve(id, operation, in);
             return answer == null ? releases.answer(id, in) : answer;
         });
-        node.requests().serve(TurnAgent.TOPIC, request -> {
+        TurnAgent.TURN.serve(node.requests(), request -> {
             Unpacker in = new Unpacker(request);
             TurnAgent agent = turns.get(in.integer(Integer.MIN_VALUE, Integer.MAX_VALUE));
-            return CompletableFuture.completedFuture(agent == null ? new byte[0] : agent.answer(in));
+            return agent == null ? new byte[0] : agent.answer(in);
         });
     }
 }

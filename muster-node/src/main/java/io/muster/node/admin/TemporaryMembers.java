@@ -12,18 +12,17 @@ import io.muster.config.PermanentMembers;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.telemetry.NodeLogger;
+import io.muster.question.Asked;
+import io.muster.question.Body;
+import io.muster.question.Question;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
 /**
@@ -36,7 +35,10 @@ import java.util.function.BiConsumer;
 public final class TemporaryMembers {
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final String TOPIC = "muster.leave";
+
+    /** Asks a member to remove the node with an id. The answer is empty, or the reason for a refusal. */
+    private static final Question<String, String> LEAVE = new Question<>("muster.leave", Body.TEXT, Body.TEXT);
+
     private static final Duration LEAVE_MAX = Duration.ofSeconds(30);
     private static final Duration ATTEMPT = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -87,22 +89,20 @@ public final class TemporaryMembers {
             return;
         }
         // Serve even if muster.members.permanent is not set here: a rolling restart sets it on one node at a time.
-        requests.serve(TOPIC, id -> new CompletableFuture<byte[]>()
-                .completeAsync(() -> remove(new String(id, StandardCharsets.UTF_8)), task -> host.system()
-                        .execute("muster-leave", task)));
+        LEAVE.serve(requests, task -> host.system().execute("muster-leave", task), this::remove);
         if (!permanent.ids().isEmpty()) {
             host.system().repeater("muster-members").start(this::removeSilent);
         }
     }
 
     /** Returns an empty answer if the member was removed, and otherwise the reason. */
-    private byte[] remove(String id) {
+    private String remove(String id) {
         try {
             removal.accept(id, ATTEMPT);
             LOG.log(Level.INFO, () -> "the temporary member " + id + " has left the cluster");
-            return new byte[0];
+            return "";
         } catch (MusterException e) {
-            return String.valueOf(e.getMessage()).getBytes(StandardCharsets.UTF_8);
+            return String.valueOf(e.getMessage());
         }
     }
 
@@ -130,7 +130,7 @@ public final class TemporaryMembers {
             long since = silentSince.computeIfAbsent(id, first -> host.nanoTime());
             if (leads && now - since >= SILENT_TIMEOUTS * election.toNanos()) {
                 silentSince.remove(id);
-                String refusal = new String(remove(id), StandardCharsets.UTF_8);
+                String refusal = remove(id);
                 if (!refusal.isEmpty()) {
                     LOG.log(
                             Level.WARNING,
@@ -200,12 +200,11 @@ public final class TemporaryMembers {
 
     /** Returns an empty text if the other member has removed this node, and otherwise the reason. */
     private String ask(String other, String self, Duration limit) throws InterruptedException {
+        Asked<String> asked = host.system().withCallbacks(() -> LEAVE.ask(requests, other, self, limit));
         try {
-            CompletableFuture<byte[]> answer = host.system()
-                    .withCallbacks(() -> requests.send(other, TOPIC, self.getBytes(StandardCharsets.UTF_8), limit));
-            return new String(host.await(answer, limit), StandardCharsets.UTF_8);
-        } catch (ExecutionException | TimeoutException | RequestException e) {
-            return "node " + other + " did not answer: " + (e.getCause() == null ? e : e.getCause());
+            return asked.await(host, limit).orThrow();
+        } catch (RequestException e) {
+            return "node " + other + " did not answer: " + e;
         }
     }
 }

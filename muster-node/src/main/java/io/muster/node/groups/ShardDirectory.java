@@ -1,6 +1,5 @@
 package io.muster.node.groups;
 
-import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.client.StatusView;
@@ -12,6 +11,11 @@ import io.muster.node.storage.NodeStorage;
 import io.muster.node.storage.ReplicaFloors;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.node.threads.SystemThreads;
+import io.muster.question.Asked;
+import io.muster.question.Body;
+import io.muster.question.Empty;
+import io.muster.question.Question;
+import io.muster.question.Reply;
 import io.muster.raft.EntryId;
 import io.muster.raft.Input;
 import io.muster.raft.Membership;
@@ -29,7 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("loop")
 public final class ShardDirectory {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final String TOPIC = "muster.placement.leaders";
+    private static final Question<byte[], Empty> LEADERS =
+            new Question<>("muster.placement.leaders", Body.BYTES, Body.EMPTY);
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
     private static final int REPORT_BYTES = 33;
@@ -96,7 +100,7 @@ public final class ShardDirectory {
         table.staticGroups().values().stream()
                 .filter(group -> group.driver().placement().placed())
                 .forEach(group -> shards.put(group.driver().id(), group));
-        requests.serve(TOPIC, this::receive);
+        LEADERS.serve(requests, this::receive);
         Telemetry telemetry = node.ports().metrics().telemetry();
         telemetry.gauge("muster_shards_held", () -> shards.values().stream()
                 .filter(group -> group.driver().placement().holds())
@@ -201,18 +205,15 @@ public final class ShardDirectory {
                 .map(member -> MemberInfo.of(member).id())
                 .toList();
         enabled.keySet().retainAll(members);
-        for (String member : members) {
-            var unused = SystemThreads.asSystem(() -> requests.send(member, TOPIC, body, PERIOD))
-                    .whenComplete((answer, failure) -> {
-                        if (failure == null) {
-                            enabled.put(member, true);
-                        } else if (failure instanceof RequestException e
-                                && e.reason() == RequestException.Reason.NOT_SERVED) {
-                            enabled.put(member, false);
-                        } else {
-                            enabled.remove(member);
-                        }
-                    });
+        var all = SystemThreads.asSystem(() -> LEADERS.askAll(requests, members, body, PERIOD));
+        for (Asked<Empty> asked : all.values()) {
+            var _ = asked.later().thenAccept(reply -> {
+                if (reply instanceof Reply.Silent<?>) {
+                    enabled.remove(asked.member());
+                } else {
+                    enabled.put(asked.member(), reply instanceof Reply.Answered<?>);
+                }
+            });
         }
     }
 
@@ -237,7 +238,7 @@ public final class ShardDirectory {
      * Decodes a peer's message that names the leader and members of shards, and queues its content for the next tick.
      * Runs outside the event loop. A malformed message fails the peer's request.
      */
-    private CompletableFuture<byte[]> receive(byte[] body) {
+    private Empty receive(byte[] body) {
         ByteBuffer in = ByteBuffer.wrap(body);
         while (in.hasRemaining()) {
             int id = in.getInt();
@@ -253,6 +254,6 @@ public final class ShardDirectory {
                         (old, next) -> next.commit().atLeastAsUpToDateAs(old.commit()) ? next : old);
             }
         }
-        return CompletableFuture.completedFuture(new byte[0]);
+        return Empty.VALUE;
     }
 }

@@ -7,6 +7,8 @@ import io.muster.heap.HeapReport;
 import io.muster.heap.HeapUsage;
 import io.muster.node.telemetry.NodeTelemetry;
 import io.muster.node.threads.NodeEnvironment;
+import io.muster.question.Body;
+import io.muster.question.Question;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -31,7 +32,7 @@ import java.util.concurrent.atomic.LongAdder;
  */
 @ConfinedTo("loop")
 public final class HeapMonitor {
-    private static final String TOPIC = "muster.heap";
+    private static final Question<byte[], byte[]> REPORTS = new Question<>("muster.heap", Body.BYTES, Body.BYTES);
 
     /** Replicated data below one part in this many of the heap is not what fills it. */
     private static final int NEGLIGIBLE_PARTS = 50;
@@ -112,9 +113,9 @@ public final class HeapMonitor {
             longest.accumulate(nanos);
         });
         this.steppedAt = environment.nanoTime();
-        requests.serve(TOPIC, body -> {
+        REPORTS.serve(requests, body -> {
             receive(body);
-            return CompletableFuture.completedFuture(answer);
+            return answer;
         });
     }
 
@@ -202,11 +203,9 @@ public final class HeapMonitor {
         answer = own.plus(counted, counted + budget.written()).encode();
         if (measured || now - sentAt >= (pressed ? PRESSED_NANOS : CALM_NANOS)) {
             sentAt = now;
-            for (String peer : topology.peers()) {
-                // A witness has no handler, and so never counts.
-                var unused = requests.send(peer, TOPIC, answer, Duration.ofNanos(CALM_NANOS))
-                        .thenAccept(this::receive);
-            }
+            // A witness has no handler, and so never counts.
+            REPORTS.askAll(requests, topology.peers(), answer, Duration.ofNanos(CALM_NANOS))
+                    .forEach((_, asked) -> asked.onAnswer(this::receive));
         }
     }
 

@@ -2,6 +2,7 @@ package io.muster.node.release;
 
 import io.muster.inspect.Rewindable;
 import io.muster.node.state.ReleaseView;
+import io.muster.question.Asked;
 import io.muster.release.CodeOutline;
 import io.muster.release.LocalRelease;
 import java.time.Duration;
@@ -10,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +39,7 @@ final class ActiveOutline {
     private final ReleasedGroup group;
     private final OutlineFile file;
     private final @Nullable CodeOutline own;
-    private final Map<Long, CompletableFuture<byte[]>> answers = new TreeMap<>();
+    private final Map<Long, Asked<byte[]>> answers = new TreeMap<>();
     private long asked;
     private volatile Known known = new Known(0, null, null, null, null);
 
@@ -75,16 +74,15 @@ final class ActiveOutline {
     private void ask(long active, Runnable wake) {
         List<Long> members = group.peers(standing -> true);
         answers.keySet().retainAll(members);
-        answers.values().removeIf(answer -> answer.isCompletedExceptionally() && !ReleaseRequests.isDeclined(answer));
+        answers.values().removeIf(answer -> answer.isDone() && !ReleaseRequests.hasReplied(answer));
         for (long member : members) {
-            CompletableFuture<byte[]> answer = answers.computeIfAbsent(member, key -> {
-                CompletableFuture<byte[]> sent =
+            Asked<byte[]> answer = answers.computeIfAbsent(member, key -> {
+                Asked<byte[]> sent =
                         ReleaseRequests.askRelease(group, ReleasedGroup.nameOf(group.view(), key), active, TIMEOUT);
-                var unused = sent.thenRun(wake);
+                sent.onAnswer(_ -> wake.run());
                 return sent;
             });
-            byte[] encoded =
-                    answer.state() == Future.State.SUCCESS ? ReleaseRequests.outline(answer.resultNow()) : null;
+            byte[] encoded = ReleaseRequests.outline(answer);
             if (encoded != null) {
                 file.put(group.id(), active, encoded);
                 file.save();
@@ -92,8 +90,7 @@ final class ActiveOutline {
                 return;
             }
         }
-        boolean answered = answers.values().stream()
-                .allMatch(answer -> answer.state() == Future.State.SUCCESS || ReleaseRequests.isDeclined(answer));
+        boolean answered = answers.values().stream().allMatch(ReleaseRequests::hasReplied);
         known = new Known(answered ? active : 0, null, null, null, null);
     }
 

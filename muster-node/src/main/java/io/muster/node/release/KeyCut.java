@@ -5,11 +5,12 @@ import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ReleaseView;
+import io.muster.question.Asked;
+import io.muster.question.Reply;
 import io.muster.release.Switch;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Chooses the cut of a switch: the index up to which its base omits the idempotency keys. The snapshots of a majority
@@ -39,7 +40,7 @@ final class KeyCut {
 
     private final ReleasedGroup group;
     private final SnapshotKeeper snapshots;
-    private final Map<Long, CompletableFuture<byte[]>> asked = new TreeMap<>();
+    private final Map<Long, Asked<byte[]>> asked = new TreeMap<>();
     private final Map<Long, Answer> answers = new TreeMap<>();
     private volatile long wanted = UNSET;
     private volatile long cut;
@@ -149,13 +150,13 @@ final class KeyCut {
     private boolean survey(ReleaseView view, long least, Runnable wake) {
         if (asked.isEmpty()) {
             for (long key : group.peers(ReplicaStanding::givesSnapshot)) {
-                CompletableFuture<byte[]> answer =
+                Asked<byte[]> answer =
                         ReleaseRequests.askSnapshot(group, ReleasedGroup.nameOf(view, key), least, TIMEOUT);
                 asked.put(key, answer);
-                var unused = answer.thenRun(wake);
+                answer.onAnswer(_ -> wake.run());
             }
         }
-        if (!asked.values().stream().allMatch(CompletableFuture::isDone)) {
+        if (!asked.values().stream().allMatch(Asked::isDone)) {
             return false;
         }
         answers.clear();
@@ -169,11 +170,11 @@ final class KeyCut {
         return new Answer(group.state().standing().givesSnapshot() ? group.snapshotIndex() : 0, wanted);
     }
 
-    private static Answer decode(CompletableFuture<byte[]> answer) {
-        if (answer.isCompletedExceptionally()) {
+    private static Answer decode(Asked<byte[]> asked) {
+        if (!(asked.now() instanceof Reply.Answered<byte[]>(byte[] answer))) {
             return SILENT;
         }
-        Unpacker in = new Unpacker(answer.resultNow());
+        Unpacker in = new Unpacker(answer);
         in.skip();
         return new Answer(in.integer(), in.integer());
     }

@@ -2,6 +2,7 @@ package io.muster.node.release;
 
 import io.muster.node.state.OutcomeFile;
 import io.muster.node.state.WriteOutcome;
+import io.muster.question.Asked;
 import io.muster.raft.Entry;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Collects what this node and the reachable members have recorded about some entries. This node may have been on
@@ -26,7 +26,7 @@ final class RecordedOutcomes {
     private final BitSet contradicted = new BitSet();
     private final List<Request> requests = new ArrayList<>();
 
-    private record Request(int position, CompletableFuture<byte[]> answer) {}
+    private record Request(int position, Asked<byte[]> answer) {}
 
     /** Reads this node's file, and asks the members. */
     RecordedOutcomes(ReleasedGroup group, List<Entry> entries, Runnable wake) {
@@ -37,9 +37,9 @@ final class RecordedOutcomes {
             int count = Math.min(PAGE, entries.size() - at);
             add(at, group.outcomes().read(first, count));
             for (String member : group.names(group.peers(standing -> true))) {
-                CompletableFuture<byte[]> answer = ReleaseRequests.askOutcomes(group, member, first, count, TIMEOUT);
+                Asked<byte[]> answer = ReleaseRequests.askOutcomes(group, member, first, count, TIMEOUT);
                 requests.add(new Request(at, answer));
-                var unused = answer.whenComplete((bytes, failure) -> wake.run());
+                var _ = answer.later().thenRun(wake);
             }
         }
     }
@@ -48,8 +48,7 @@ final class RecordedOutcomes {
     boolean collect() {
         while (!requests.isEmpty() && requests.getLast().answer.isDone()) {
             Request done = requests.removeLast();
-            byte[] slots =
-                    done.answer.isCompletedExceptionally() ? null : ReleaseRequests.outline(done.answer.resultNow());
+            byte[] slots = ReleaseRequests.outline(done.answer);
             if (slots != null) {
                 add(done.position, slots);
             }

@@ -2,10 +2,10 @@ package io.muster.node.release;
 
 import io.muster.codes.NodeCodes;
 import io.muster.node.state.ReleaseView;
+import io.muster.question.Asked;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ final class ReleaseActivation {
 
     private final ReleasedGroup group;
     private final Donor donor;
-    private final Map<Long, CompletableFuture<byte[]>> answers = new TreeMap<>();
+    private final Map<Long, Asked<byte[]>> answers = new TreeMap<>();
     private boolean asking;
     private boolean possible;
     private boolean unused;
@@ -57,7 +57,7 @@ final class ReleaseActivation {
                 }
             }
         }
-        if (asking && answers.values().stream().allMatch(CompletableFuture::isDone)) {
+        if (asking && answers.values().stream().allMatch(Asked::isDone)) {
             asking = false;
             judge(view);
             askAt = group.now() + (obstacle == null ? 0 : PAUSE_NANOS);
@@ -78,18 +78,18 @@ final class ReleaseActivation {
             found = "the state has a value that cannot be stored (replace it, and run 'muster snapshot')";
         }
         possible = true;
-        for (Map.Entry<Long, CompletableFuture<byte[]>> each : answers.entrySet()) {
+        for (Map.Entry<Long, Asked<byte[]>> each : answers.entrySet()) {
             String member = "member '" + ReleasedGroup.nameOf(view, each.getKey()) + "' ";
-            CompletableFuture<byte[]> answer = each.getValue();
-            if (answer.isCompletedExceptionally() && !ReleaseRequests.isDeclined(answer)) {
+            long release = ReleaseRequests.release(each.getValue());
+            if (!ReleaseRequests.hasReplied(each.getValue())) {
                 // A member that is alive but has not answered yet may have turned releases off.
                 possible &= !group.node().alive(each.getKey());
                 found = unused ? found : member + "cannot be reached";
-            } else if (answer.isCompletedExceptionally() || ReleaseRequests.release(answer.resultNow()) == 0) {
+            } else if (release == 0) {
                 found = member + "runs with releases off";
-            } else if (!unused && ReleaseRequests.release(answer.resultNow()) == ReleaseRequests.DOUBTFUL) {
+            } else if (!unused && release == ReleaseRequests.DOUBTFUL) {
                 found = member + REPLAYED;
-            } else if (!unused && ReleaseRequests.release(answer.resultNow()) != group.own()) {
+            } else if (!unused && release != group.own()) {
                 found = member + "runs other code";
             }
         }

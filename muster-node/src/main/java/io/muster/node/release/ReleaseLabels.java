@@ -3,6 +3,7 @@ package io.muster.node.release;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.state.ReleaseView;
+import io.muster.question.Asked;
 import io.muster.release.LocalRelease;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseLedger;
@@ -17,9 +18,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +42,7 @@ final class ReleaseLabels {
     private final ReleasedGroup group;
     private final OutlineFile file;
     private final Map<Long, Description> known = new ConcurrentHashMap<>();
-    private final Map<ReleaseLedger.Announcement, CompletableFuture<byte[]>> answers = new HashMap<>();
+    private final Map<ReleaseLedger.Announcement, Asked<byte[]>> answers = new HashMap<>();
     // The stored label of the active release. The event loop builds messages, and must not wait for the file.
     private volatile Map<Long, @Nullable String> stored;
 
@@ -104,7 +103,7 @@ final class ReleaseLabels {
         Collection<ReleaseLedger.Announcement> announced =
                 ledger.announcements().values();
         answers.keySet().retainAll(announced);
-        answers.values().removeIf(answer -> answer.isCompletedExceptionally() && !ReleaseRequests.isDeclined(answer));
+        answers.values().removeIf(answer -> answer.isDone() && !ReleaseRequests.hasReplied(answer));
         known.keySet()
                 .removeIf(release -> release != group.own()
                         && release != ledger.active()
@@ -126,12 +125,12 @@ final class ReleaseLabels {
     }
 
     private void ask(String member, ReleaseLedger.Announcement announced, Runnable wake) {
-        CompletableFuture<byte[]> answer = answers.computeIfAbsent(announced, any -> {
-            CompletableFuture<byte[]> sent = ReleaseRequests.askRelease(group, member, -announced.release(), TIMEOUT);
-            var unused = sent.thenRun(wake);
+        Asked<byte[]> answer = answers.computeIfAbsent(announced, any -> {
+            Asked<byte[]> sent = ReleaseRequests.askRelease(group, member, -announced.release(), TIMEOUT);
+            sent.onAnswer(_ -> wake.run());
             return sent;
         });
-        byte[] encoded = answer.state() == Future.State.SUCCESS ? ReleaseRequests.outline(answer.resultNow()) : null;
+        byte[] encoded = ReleaseRequests.outline(answer);
         if (encoded != null) {
             known.put(announced.release(), decode(encoded));
         }

@@ -5,6 +5,10 @@ import io.muster.Requests;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.remote.ReplicaReads;
+import io.muster.question.Asked;
+import io.muster.question.Body;
+import io.muster.question.Question;
+import io.muster.question.Reply;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -28,48 +32,49 @@ final class ReleaseRequests {
     static final long DOUBTFUL = -1;
 
     private static final int RELEASE = 1;
+    private static final Question<byte[], byte[]> REPLICA = new Question<>(ReplicaReads.TOPIC, Body.BYTES, Body.BYTES);
 
     private ReleaseRequests() {}
 
     /** Asks a node for its release, and for the outline of the release {@code wanted} unless that is 0. */
-    static CompletableFuture<byte[]> askRelease(ReleasedGroup group, String node, long wanted, Duration timeout) {
+    static Asked<byte[]> askRelease(ReleasedGroup group, String node, long wanted, Duration timeout) {
         return ask(group, node, out -> out.integer(wanted), timeout);
     }
 
     /** Asks a node for the outcomes of some entries. In the answer, they take the place of the {@link #outline}. */
-    static CompletableFuture<byte[]> askOutcomes(
-            ReleasedGroup group, String node, long first, int count, Duration timeout) {
+    static Asked<byte[]> askOutcomes(ReleasedGroup group, String node, long first, int count, Duration timeout) {
         return ask(group, node, out -> LongStream.of(0, first, count).forEach(out::integer), timeout);
     }
 
     /** Asks a node about its snapshot, and makes it get one that covers the index {@code least}. */
-    static CompletableFuture<byte[]> askSnapshot(ReleasedGroup group, String node, long least, Duration timeout) {
+    static Asked<byte[]> askSnapshot(ReleasedGroup group, String node, long least, Duration timeout) {
         return ask(group, node, out -> LongStream.of(0, least).forEach(out::integer), timeout);
     }
 
-    private static CompletableFuture<byte[]> ask(
-            ReleasedGroup group, String node, Consumer<Packer> body, Duration timeout) {
+    private static Asked<byte[]> ask(ReleasedGroup group, String node, Consumer<Packer> body, Duration timeout) {
         byte[] request = ReplicaReads.request(group.id(), RELEASE, body);
-        return group.host().system().withCallbacks(() -> group.requests()
-                .send(node, ReplicaReads.TOPIC, request, timeout));
+        return group.host().system().withCallbacks(() -> REPLICA.ask(group.requests(), node, request, timeout));
     }
 
-    static long release(byte[] answer) {
-        return new Unpacker(answer).integer();
+    /** Returns the release that a node has named, or 0 if it has not answered. */
+    static long release(Asked<byte[]> asked) {
+        return asked.now().answer().map(answer -> new Unpacker(answer).integer()).orElse(0L);
     }
 
-    static byte @Nullable [] outline(byte[] answer) {
+    /** Returns what follows the release in a node's answer, or null if nothing does or it has not answered. */
+    static byte @Nullable [] outline(Asked<byte[]> asked) {
+        if (!(asked.now() instanceof Reply.Answered<byte[]>(byte[] answer))) {
+            return null;
+        }
         Unpacker in = new Unpacker(answer);
         in.skip();
         return in.isAtEnd() ? null : in.binary();
     }
 
-    /** Returns whether a request has reached a node that does not serve it. */
-    static boolean isDeclined(CompletableFuture<byte[]> answer) {
-        return answer.isCompletedExceptionally()
-                && answer.exceptionNow() instanceof RequestException known
-                && (known.reason() == RequestException.Reason.NOT_SERVED
-                        || known.reason() == RequestException.Reason.HANDLER_FAILED);
+    /** Returns whether a node has answered, or has shown that it does not serve the request. */
+    static boolean hasReplied(Asked<byte[]> asked) {
+        Reply<byte[]> reply = asked.now();
+        return !(reply instanceof Reply.Silent<?>) || reply.isSilent(RequestException.Reason.HANDLER_FAILED);
     }
 
     /** Answers a request. The caller has already read the operation and the group id from {@code in}. */

@@ -1,10 +1,15 @@
 package io.muster.node.shutdown;
 
 import io.muster.Host;
-import io.muster.RequestException;
+import io.muster.RequestException.Reason;
 import io.muster.Requests;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.node.threads.SystemThreads;
+import io.muster.question.Asked;
+import io.muster.question.Body;
+import io.muster.question.Empty;
+import io.muster.question.Question;
+import io.muster.question.Reply;
 import io.muster.wire.NodeKey;
 import java.time.Duration;
 import java.util.HashMap;
@@ -12,10 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -23,7 +24,7 @@ import java.util.function.BooleanSupplier;
  * otherwise wait for each other's transfers. Used by the stopping thread only.
  */
 public final class StoppingPeers {
-    private static final String TOPIC = "muster.stopping";
+    private static final Question<Empty, Boolean> STOPS = new Question<>("muster.stopping", Body.EMPTY, Body.FLAG);
 
     /**
      * The time that a stopping node waits for a leadership transfer before it asks a peer whether the peer is stopping
@@ -36,7 +37,7 @@ public final class StoppingPeers {
 
     private final Requests requests;
     private final NodeEnvironment environment;
-    private final Map<String, CompletableFuture<byte[]>> answers = new HashMap<>();
+    private final Map<String, Asked<Boolean>> answers = new HashMap<>();
     private final Map<String, Long> askAt = new HashMap<>();
 
     /**
@@ -46,7 +47,7 @@ public final class StoppingPeers {
     public StoppingPeers(Requests requests, NodeEnvironment environment, BooleanSupplier stopping) {
         this.requests = requests;
         this.environment = environment;
-        requests.serve(TOPIC, body -> CompletableFuture.completedFuture(new byte[stopping.getAsBoolean() ? 1 : 0]));
+        STOPS.serve(requests, _ -> stopping.getAsBoolean());
     }
 
     /**
@@ -57,29 +58,21 @@ public final class StoppingPeers {
 
     /** Asks peers whether they are stopping, and waits a second for their answers. */
     Answers askNow(List<String> peers, Host host) throws InterruptedException {
-        Map<String, CompletableFuture<byte[]>> asked = new TreeMap<>();
-        peers.forEach(peer -> asked.put(peer, ask(peer)));
         Answers found = new Answers(new HashSet<>(), new HashSet<>());
-        for (Map.Entry<String, CompletableFuture<byte[]>> answer : asked.entrySet()) {
-            try {
-                if (host.await(answer.getValue(), ANSWER.multipliedBy(2)).length > 0) {
-                    found.stopping.add(NodeKey.of(answer.getKey()));
-                }
-            } catch (ExecutionException | TimeoutException e) {
-                // A version that does not serve TOPIC refuses the request. That shows that it is running, so it does
-                // not count as silent.
-                if (!(e.getCause() instanceof RequestException refused)
-                        || refused.reason() == RequestException.Reason.UNREACHABLE
-                        || refused.reason() == RequestException.Reason.NO_RESPONSE) {
-                    found.silent.add(NodeKey.of(answer.getKey()));
-                }
+        for (Asked<Boolean> asked : peers.stream().map(this::ask).toList()) {
+            Reply<Boolean> reply = asked.await(host, ANSWER.multipliedBy(2));
+            if (reply.answer().orElse(false)) {
+                found.stopping.add(NodeKey.of(asked.member()));
+            } else if (reply.isSilent(Reason.UNREACHABLE) || reply.isSilent(Reason.NO_RESPONSE)) {
+                // Any other failure shows that the peer is running.
+                found.silent.add(NodeKey.of(asked.member()));
             }
         }
         return found;
     }
 
-    private CompletableFuture<byte[]> ask(String peer) {
-        return SystemThreads.asSystem(() -> requests.send(peer, TOPIC, new byte[0], ANSWER));
+    private Asked<Boolean> ask(String peer) {
+        return SystemThreads.asSystem(() -> STOPS.ask(requests, peer, Empty.VALUE, ANSWER));
     }
 
     /**
@@ -88,9 +81,9 @@ public final class StoppingPeers {
      * support the query.
      */
     public boolean contains(String peer) {
-        CompletableFuture<byte[]> answer = answers.get(peer);
+        Asked<Boolean> answer = answers.get(peer);
         boolean open = answer != null && !answer.isDone();
-        if (answer != null && !open && !answer.isCompletedExceptionally() && answer.join().length > 0) {
+        if (answer != null && !open && answer.now().answer().orElse(false)) {
             return true;
         }
         long now = environment.nanoTime();

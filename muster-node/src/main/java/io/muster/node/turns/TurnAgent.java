@@ -12,6 +12,7 @@ import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.SnapshotTurn;
 import io.muster.node.telemetry.NodeHealth;
 import io.muster.node.turns.TurnPeers.Peer;
+import io.muster.question.Question;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import java.time.Duration;
@@ -28,7 +29,7 @@ import java.util.Optional;
  */
 public final class TurnAgent {
     /** The topic of the requests, which begin with the id of the group. */
-    public static final String TOPIC = TurnPeers.TOPIC;
+    public static final Question<byte[], byte[]> TURN = TurnPeers.TURN;
 
     private static final Duration POLL = Duration.ofMillis(50);
 

@@ -10,16 +10,17 @@ import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.GroupStateMachine;
+import io.muster.question.Asked;
+import io.muster.question.Body;
+import io.muster.question.Question;
+import io.muster.question.Reply;
 import io.muster.raft.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /**
  * Exchanges with the other replicas of a group who is writing a large snapshot, and who is waiting to. Thread-safe.
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class TurnPeers {
-    static final String TOPIC = "muster.snapshot.turn";
+    static final Question<byte[], byte[]> TURN = new Question<>("muster.snapshot.turn", Body.BYTES, Body.BYTES);
     /** The ticket of a replica that needs no turn. A lower ticket goes first. */
     static final long NONE = Long.MAX_VALUE;
     /** The ticket of the replica whose turn it is. */
@@ -65,7 +66,7 @@ final class TurnPeers {
 
     /**
      * Tells the reachable members this replica's ticket, and returns their answers. Witnesses and members that do not
-     * serve {@link #TOPIC} are left out. A member that may be up and answers too late counts as taking its turn.
+     * serve {@link #TURN} are left out. A member that may be up and answers too late counts as taking its turn.
      */
     List<Peer> announce(long own) throws InterruptedException {
         ticket = own;
@@ -73,22 +74,22 @@ final class TurnPeers {
         out.integer(group.driver().id());
         out.integer(node.self());
         out.integer(own);
-        byte[] request = out.toByteArray();
-        Map<Membership.Member, CompletableFuture<byte[]>> asked = new LinkedHashMap<>();
+        Map<String, Long> keys = new LinkedHashMap<>();
         for (Membership.Member member : group.status().membership().members()) {
             if (member.key() != node.self() && mayBeUp(member.key())) {
-                asked.put(member, requests.send(MemberInfo.of(member).id(), TOPIC, request, TIMEOUT));
+                keys.put(MemberInfo.of(member).id(), member.key());
             }
         }
         List<Peer> peers = new ArrayList<>();
-        for (var each : asked.entrySet()) {
-            byte[] answer = await(each.getValue());
-            String id = MemberInfo.of(each.getKey()).id();
-            if (answer == null) {
-                peers.add(new Peer(each.getKey().key(), id, TAKING, -1, false));
-            } else if (answer.length > 0) {
+        for (Asked<byte[]> asked : TURN.askAll(requests, keys.keySet(), out.toByteArray(), TIMEOUT).values()) {
+            String id = asked.member();
+            long key = Objects.requireNonNull(keys.get(id));
+            Reply<byte[]> reply = asked.await(host, TIMEOUT);
+            if (reply.isSilent(RequestException.Reason.NO_RESPONSE)) {
+                peers.add(new Peer(key, id, TAKING, -1, false));
+            } else if (reply instanceof Reply.Answered<byte[]>(byte[] answer) && answer.length > 0) {
                 Unpacker in = new Unpacker(answer);
-                peers.add(new Peer(each.getKey().key(), id, in.integer(), in.integer(), in.integer() == classes()));
+                peers.add(new Peer(key, id, in.integer(), in.integer(), in.integer() == classes()));
             }
         }
         return peers;
@@ -107,19 +108,6 @@ final class TurnPeers {
         return node.alive(member)
                 || group.state().peers().of(member, host.nanoTime()).kind() == ReplicaStanding.Kind.SAVING
                 || host.nanoTime() - began < TURN_NANOS;
-    }
-
-    /** Returns the answer, which is empty if the request has failed, or null if it has timed out. */
-    private byte @Nullable [] await(CompletableFuture<byte[]> answer) throws InterruptedException {
-        try {
-            return host.await(answer, TIMEOUT);
-        } catch (TimeoutException e) {
-            return null;
-        } catch (ExecutionException e) {
-            boolean late = e.getCause() instanceof RequestException failure
-                    && failure.reason() == RequestException.Reason.NO_RESPONSE;
-            return late ? null : new byte[0];
-        }
     }
 
     /** Drops this replica's ticket. The peers learn of it at their next request, or forget the turn. */

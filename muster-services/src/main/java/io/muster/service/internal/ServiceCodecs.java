@@ -2,6 +2,7 @@ package io.muster.service.internal;
 
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
+import io.muster.question.Body;
 import io.muster.spi.ValueCodec;
 import java.util.List;
 
@@ -14,6 +15,11 @@ public final class ServiceCodecs {
     /** Returns the codec of a record, sealed interface or scalar. The names of variants and components are stored. */
     public static synchronized <T> TypeCodec<T> of(Class<T> type) {
         return CODECS.of(type, type.getSimpleName());
+    }
+
+    /** Returns the codec of a question or an answer, which is that of {@link #of}. */
+    public static <T> Body<T> body(Class<T> type) {
+        return Body.of(of(type));
     }
 
     private static final class BytesCodec implements ValueCodec<Bytes> {

@@ -1,7 +1,12 @@
 package io.muster.service.internal;
 
 import io.muster.Host;
+import io.muster.question.Asked;
+import io.muster.question.Replies;
+import io.muster.question.Reply;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -72,6 +77,20 @@ public final class Waits {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    /** Waits for a member's reply, as {@link #doneUninterruptibly} does. */
+    public static <A> Reply<A> reply(Host host, Asked<A> asked, Duration limit) {
+        doneUninterruptibly(host, asked.response(), limit);
+        return asked.now();
+    }
+
+    /** Like {@link #reply}, for several members, which share the limit. */
+    public static <A> Replies<A> replies(Host host, SequencedMap<String, Asked<A>> asked, Duration limit) {
+        long deadline = deadline(host, limit);
+        SequencedMap<String, Reply<A>> replies = new LinkedHashMap<>();
+        asked.forEach((member, each) -> replies.put(member, reply(host, each, left(host, deadline))));
+        return new Replies<>(replies);
     }
 
     /** Returns the result of a completed future, or throws its unchecked failure. */

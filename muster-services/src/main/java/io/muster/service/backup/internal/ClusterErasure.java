@@ -5,10 +5,11 @@ import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.RequestException;
 import io.muster.inspect.Erasure;
-import io.muster.json.Json;
+import io.muster.question.Body;
+import io.muster.question.Question;
+import io.muster.question.Reply;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.Waits;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,9 +17,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,8 +27,13 @@ import java.util.stream.Stream;
 
 /** Runs an erasure on all members at once, and collects what still holds deleted values. Thread-safe. */
 public final class ClusterErasure {
-    private static final String TOPIC = "muster.erase";
-    private static final String STORED = "muster.erase.stored";
+    /** Asks a member to erase within a number of milliseconds. */
+    private static final Question<Long, ErasureReport> ERASE =
+            new Question<>("muster.erase", Body.LONG, Body.json(ErasureReport.class));
+
+    /** Asks a member up to which index it has stored the committed entries of a group. */
+    private static final Question<String, Long> STORED = new Question<>("muster.erase.stored", Body.TEXT, Body.LONG);
+
     private static final Duration POLL = Duration.ofMillis(50);
     private static final int HOLDERS_MAX = 500;
 
@@ -57,13 +62,10 @@ public final class ClusterErasure {
 
     /** Makes the node obey {@link #eraseAll}. */
     public void serve() {
-        node.requests()
-                .serve(
-                        TOPIC,
-                        body -> start(Duration.ofMillis(ByteBuffer.wrap(body).getLong())));
-        node.requests().serve(STORED, body -> {
-            ClusterStatus status = node.glance(new String(body, StandardCharsets.UTF_8));
-            return CompletableFuture.completedFuture(bytes(Math.min(status.commitIndex(), status.durableIndex())));
+        ERASE.serveAsync(node.requests(), millis -> start(Duration.ofMillis(millis)));
+        STORED.serve(node.requests(), group -> {
+            ClusterStatus status = node.glance(group);
+            return Math.min(status.commitIndex(), status.durableIndex());
         });
     }
 
@@ -72,18 +74,14 @@ public final class ClusterErasure {
         listeners.add(listener);
     }
 
-    private static byte[] bytes(long value) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
-    }
-
-    private CompletableFuture<byte[]> start(Duration timeout) {
+    private CompletableFuture<ErasureReport> start(Duration timeout) {
         if (!running.compareAndSet(false, true)) {
             return CompletableFuture.completedFuture(
-                    encode(List.of(whole(node.id(), "it is busy with an earlier erasure: wait for its end"))));
+                    report(List.of(whole(node.id(), "it is busy with an earlier erasure: wait for its end"))));
         }
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        CompletableFuture<ErasureReport> answer = new CompletableFuture<>();
         try {
-            node.host().system().start("muster-erase", () -> answer.complete(encode(eraseHere(timeout))));
+            node.host().system().start("muster-erase", () -> answer.complete(report(eraseHere(timeout))));
         } catch (RuntimeException | OutOfMemoryError e) {
             running.set(false);
             throw e;
@@ -119,21 +117,16 @@ public final class ClusterErasure {
 
     private long stored(String member, String group, long deadline) {
         Duration left = Waits.left(node.host(), deadline);
-        if (left.isPositive()) {
-            var answer = node.requests().send(member, STORED, group.getBytes(StandardCharsets.UTF_8), left);
-            if (Waits.doneUninterruptibly(node.host(), answer, left) && !answer.isCompletedExceptionally()) {
-                return ByteBuffer.wrap(answer.resultNow()).getLong();
-            }
-        }
-        throw new RequestException(
+        Optional<Long> index = left.isPositive()
+                ? Waits.reply(node.host(), STORED.ask(node.requests(), member, group, left), left).answer()
+                : Optional.empty();
+        return index.orElseThrow(() -> new RequestException(
                 RequestException.Reason.UNREACHABLE,
-                "this witness keeps its log, because " + member + " may lack its entries: start " + member);
+                "this witness keeps its log, because " + member + " may lack its entries: start " + member));
     }
 
-    private static byte[] encode(List<Erasure.Holder> holders) {
-        return Json.write(new ErasureReport(
-                        List.of(), holders.stream().limit(HOLDERS_MAX).toList()))
-                .getBytes(StandardCharsets.UTF_8);
+    private static ErasureReport report(List<Erasure.Holder> holders) {
+        return new ErasureReport(List.of(), holders.stream().limit(HOLDERS_MAX).toList());
     }
 
     /** Erases what was deleted before this call. A member that fails or does not answer is named. */
@@ -144,14 +137,12 @@ public final class ClusterErasure {
                     + "ms, but an erasure waits for the writes in flight: use at least " + least.toMillis()
                     + "ms, twice muster.write.timeout");
         }
-        long deadline = Waits.deadline(node.host(), timeout);
         // A member stops early, so that its report arrives in time.
-        byte[] request = bytes(timeout.toMillis() * 9 / 10);
-        Map<String, CompletableFuture<byte[]>> answers = new TreeMap<>();
-        members().forEach(member -> answers.put(member, node.requests().send(member, TOPIC, request, timeout)));
+        var asked = ERASE.askAll(node.requests(), Members.allWithData(node), timeout.toMillis() * 9 / 10, timeout);
+        Map<String, Reply<ErasureReport>> answers = Waits.replies(node.host(), asked, timeout).byMember();
         List<Erasure.Holder> holders = new ArrayList<>();
-        answers.forEach((member, answer) -> holders.addAll(await(member, answer, deadline)));
-        members().stream()
+        answers.forEach((member, reply) -> holders.addAll(holders(member, reply)));
+        Members.allWithData(node).stream()
                 .filter(member -> !answers.containsKey(member))
                 .forEach(member -> holders.add(whole(member, "it has joined during the erasure")));
         holders.add(Erasure.Holder.kept("earlier backups and exports", null, "take a new backup, and delete them"));
@@ -159,26 +150,11 @@ public final class ClusterErasure {
         return new ErasureReport(List.copyOf(answers.keySet()), merge(holders.stream()));
     }
 
-    private Set<String> members() {
-        Set<String> members = new TreeSet<>(Set.of(node.id()));
-        node.groups().forEach(group -> node.glance(group).members().forEach(member -> members.add(member.id())));
-        return members;
-    }
-
-    private List<Erasure.Holder> await(String member, CompletableFuture<byte[]> answer, long deadline) {
-        boolean done = Waits.doneUninterruptibly(node.host(), answer, Waits.left(node.host(), deadline));
-        if (done && !answer.isCompletedExceptionally()) {
-            return Json.as(Json.parse(new String(answer.resultNow(), StandardCharsets.UTF_8)), ErasureReport.class)
-                    .holders();
-        }
-        boolean unserved = done
-                && answer.exceptionNow() instanceof RequestException failure
-                && failure.reason() == RequestException.Reason.NOT_SERVED;
-        return List.of(whole(
-                member,
-                unserved
-                        ? "it is starting, or was started without Services: repeat the erasure when it runs with them"
-                        : "it has not answered: start it, or remove it and delete its data directory"));
+    private static List<Erasure.Holder> holders(String member, Reply<ErasureReport> reply) {
+        String remedy = reply instanceof Reply.NotServed<ErasureReport>
+                ? "it is starting, or was started without Services: repeat the erasure when it runs with them"
+                : "it has not answered: start it, or remove it and delete its data directory";
+        return reply.answer().map(ErasureReport::holders).orElse(List.of(whole(member, remedy)));
     }
 
     private static Erasure.Holder whole(String member, String remedy) {

@@ -1,13 +1,15 @@
 package io.muster.service.backup.internal;
 
 import io.muster.MusterNode;
+import io.muster.question.Asked;
+import io.muster.question.Body;
+import io.muster.question.Empty;
+import io.muster.question.Question;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.Waits;
-import io.muster.service.internal.builds.Builds;
 import io.muster.status.CopyPause;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,23 +17,22 @@ import java.util.concurrent.CompletableFuture;
  * handshake.
  */
 public record CopyResumption(MusterNode node) {
-    private static final String TOPIC = "muster.resume";
+    private static final Question<Empty, Empty> RESUME = new Question<>("muster.resume", Body.EMPTY, Body.EMPTY);
 
     /** Makes the node obey {@link #resumeAll}. */
     public void serve() {
-        node.requests().serve(TOPIC, body -> CopyPause.of(node).resume().thenApply(stored -> new byte[0]));
+        RESUME.serveAsync(node.requests(), _ -> resumeHere());
+    }
+
+    private CompletableFuture<Empty> resumeHere() {
+        return CopyPause.of(node).resume().thenApply(_ -> Empty.VALUE);
     }
 
     /** Resumes this node and its peers, and returns those that have not confirmed it. */
     public List<String> resumeAll(Duration timeout) {
-        Map<String, CompletableFuture<?>> answers = new TreeMap<>();
-        answers.put(node.id(), CopyPause.of(node).resume());
-        Builds.others(node)
-                .forEach(member -> answers.put(member, node.requests().send(member, TOPIC, new byte[0], timeout)));
-        long deadline = Waits.deadline(node.host(), timeout);
-        answers.values()
-                .removeIf(answer -> Waits.doneUninterruptibly(node.host(), answer, Waits.left(node.host(), deadline))
-                        && !answer.isCompletedExceptionally());
-        return List.copyOf(answers.keySet());
+        var here = new Asked<>(node.id(), resumeHere().thenApply(Body.EMPTY::encode), Body.EMPTY);
+        var asked = RESUME.askAll(node.requests(), Members.othersWithServices(node), Empty.VALUE, timeout);
+        asked.putFirst(node.id(), here);
+        return Waits.replies(node.host(), asked, timeout).unanswered();
     }
 }

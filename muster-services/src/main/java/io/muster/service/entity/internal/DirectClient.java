@@ -5,6 +5,7 @@ import io.muster.Outcome;
 import io.muster.RequestException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.question.Asked;
 import io.muster.service.entity.MailboxFullException;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
@@ -22,7 +23,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -127,16 +127,14 @@ final class DirectClient {
     }
 
     private DirectResponse sendPlain(String node, DirectRequest request, Duration limit) throws InterruptedException {
-        CompletableFuture<byte[]> answer =
-                shards.node().requests().send(node, DirectRequest.TOPIC, DirectRequest.CODEC.encode(request), limit);
+        Asked<DirectResponse> answer = DirectRequest.QUESTION.ask(shards.node().requests(), node, request, limit);
         return response(answer, limit.plus(Driver.IDLE)).orElseThrow(() -> noResponse(node));
     }
 
     private DirectResponse sendNested(String node, Address to, DirectRequest request, Duration limit, Turn turn)
             throws InterruptedException, NestedWait.CycleException {
         String id = turn.newId();
-        byte[] body = NestedRequest.CODEC.encode(new NestedRequest.Send(id, request));
-        CompletableFuture<byte[]> answer = shards.node().requests().send(node, NestedRequest.TOPIC, body, limit);
+        var answer = NestedRequest.SEND.ask(shards.node().requests(), node, new NestedRequest.Send(id, request), limit);
         NestedWait wait = new NestedWait(shards, turn, new NestedRequest.Call(request.shard(), to, id, false));
         DirectResponse response = wait.await(limit.plus(Driver.IDLE), pause -> response(answer, pause))
                 .orElseThrow(() -> noResponse(node));
@@ -146,11 +144,8 @@ final class DirectClient {
         return response;
     }
 
-    private Optional<DirectResponse> response(CompletableFuture<byte[]> answer, Duration limit)
-            throws InterruptedException {
-        return Waits.done(host, answer, limit)
-                ? Optional.ofNullable(DirectResponse.CODEC.decode(Waits.result(answer)))
-                : Optional.empty();
+    private Optional<DirectResponse> response(Asked<DirectResponse> asked, Duration limit) throws InterruptedException {
+        return Waits.done(host, asked.response(), limit) ? Optional.of(asked.now().orThrow()) : Optional.empty();
     }
 
     private static RequestException noResponse(String node) {
@@ -209,16 +204,10 @@ final class DirectClient {
             return target.method().decodeResult(page.elements().get(next++));
         }
 
-        @SuppressWarnings("FutureReturnValueIgnored") // the leader closes an idle stream by itself
+        /** Ignores the reply, because the leader closes an idle stream by itself. */
         private void close() {
             if (page.stream() != 0) {
-                shards.node()
-                        .requests()
-                        .send(
-                                target.node(),
-                                DirectRequest.TOPIC,
-                                DirectRequest.CODEC.encode(pull(true)),
-                                target.timeout());
+                DirectRequest.QUESTION.ask(shards.node().requests(), target.node(), pull(true), target.timeout());
             }
         }
     }

@@ -1,17 +1,15 @@
 package io.muster.service.entity.internal;
 
-import io.muster.codec.TypeCodec;
+import io.muster.question.Question;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.sharding.internal.ShardId;
 
 /** A best-effort request to the leader of a shard, outside the log. */
 sealed interface DirectRequest {
-    /** The topic of these requests. */
-    String TOPIC = "muster.entities";
-
-    /** The codec of requests. */
-    TypeCodec<DirectRequest> CODEC = ServiceCodecs.of(DirectRequest.class);
+    /** Sends a request to the leader of its shard. */
+    Question<DirectRequest, DirectResponse> QUESTION = new Question<>(
+            "muster.entities", ServiceCodecs.body(DirectRequest.class), ServiceCodecs.body(DirectResponse.class));
 
     ShardId shard();
 

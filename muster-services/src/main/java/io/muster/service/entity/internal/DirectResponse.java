@@ -1,15 +1,10 @@
 package io.muster.service.entity.internal;
 
-import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.ServiceCodecs;
 import java.util.List;
 
 /** The response to a {@link DirectRequest}. */
 sealed interface DirectResponse {
-    /** The codec of responses. */
-    TypeCodec<DirectResponse> CODEC = ServiceCodecs.of(DirectResponse.class);
-
     record Returned(Bytes value) implements DirectResponse {}
 
     record Threw(Bytes failure) implements DirectResponse {}

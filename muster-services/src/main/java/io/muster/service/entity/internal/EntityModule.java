@@ -77,11 +77,8 @@ public final class EntityModule implements ServiceModule, ProblemSource {
             }));
             return worker;
         });
-        node.requests()
-                .serve(
-                        DirectRequest.TOPIC,
-                        body -> serve(node.host(), Objects.requireNonNull(DirectRequest.CODEC.decode(body)), ""));
-        node.requests().serve(NestedRequest.TOPIC, body -> serveNested(node.host(), body));
+        DirectRequest.QUESTION.serveAsync(node.requests(), request -> serve(node.host(), request, ""));
+        NestedRequest.QUESTION.serveAsync(node.requests(), request -> serveNested(node.host(), request));
         watchLimits(CountLimits.of(node));
         node.telemetry().gauge("muster_entities_active", registry.instances()::get);
         for (StoredMessage.State state : StoredMessage.State.values()) {
@@ -94,9 +91,10 @@ public final class EntityModule implements ServiceModule, ProblemSource {
         }
     }
 
-    private CompletableFuture<byte[]> serveNested(Host host, byte[] body) {
-        return switch (Objects.requireNonNull(NestedRequest.CODEC.decode(body))) {
-            case NestedRequest.Send send -> serve(host, send.request(), send.id());
+    private CompletableFuture<byte[]> serveNested(Host host, NestedRequest request) {
+        return switch (request) {
+            case NestedRequest.Send send ->
+                serve(host, send.request(), send.id()).thenApply(NestedRequest.SEND.response()::encode);
             case NestedRequest.Probe probe ->
                 answer(
                                 host,
@@ -131,7 +129,7 @@ public final class EntityModule implements ServiceModule, ProblemSource {
         return result;
     }
 
-    private CompletableFuture<byte[]> serve(Host host, DirectRequest request, String id) {
+    private CompletableFuture<DirectResponse> serve(Host host, DirectRequest request, String id) {
         CompletableFuture<DirectResponse> response = new CompletableFuture<>();
         EntityWorker worker = workers.get(request.shard());
         if (worker == null) {
@@ -146,7 +144,7 @@ public final class EntityModule implements ServiceModule, ProblemSource {
                 }
             });
         }
-        return response.thenApply(DirectResponse.CODEC::encode);
+        return response;
     }
 
     private void watchLimits(CountLimits limits) {

@@ -1,6 +1,8 @@
 package io.muster.service.entity.internal;
 
 import io.muster.codec.TypeCodec;
+import io.muster.question.Body;
+import io.muster.question.Question;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.sharding.internal.ShardId;
@@ -11,11 +13,13 @@ import java.util.List;
  * have their own topic, which nodes without deadlock detection refuse without any effect.
  */
 sealed interface NestedRequest {
-    /** The topic of these requests. */
-    String TOPIC = "muster.entities.nested";
+    /** Sends a request to the leader of its shard. The type of the answer depends on the request. */
+    Question<NestedRequest, byte[]> QUESTION =
+            new Question<>("muster.entities.nested", ServiceCodecs.body(NestedRequest.class), Body.BYTES);
 
-    /** The codec of requests. */
-    TypeCodec<NestedRequest> CODEC = ServiceCodecs.of(NestedRequest.class);
+    /** {@link #QUESTION} for a {@link Send}, with the type of its answer. */
+    Question<NestedRequest, DirectResponse> SEND =
+            new Question<>(QUESTION.topic(), QUESTION.request(), DirectRequest.QUESTION.response());
 
     /** Makes a best-effort call under an id. The response is a {@link DirectResponse}. */
     record Send(String id, DirectRequest request) implements NestedRequest {}

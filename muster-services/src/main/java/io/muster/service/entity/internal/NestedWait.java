@@ -5,6 +5,7 @@ import io.muster.MusterException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
+import io.muster.question.Asked;
 import io.muster.service.entity.internal.NestedRequest.Standing;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.internal.Driver;
@@ -16,7 +17,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -146,10 +146,8 @@ final class NestedWait {
             return Optional.empty();
         }
         try {
-            CompletableFuture<byte[]> answer = shards.node()
-                    .requests()
-                    .send(node, NestedRequest.TOPIC, NestedRequest.CODEC.encode(request), limit);
-            return Waits.done(host, answer, limit) ? Optional.of(Waits.result(answer)) : Optional.empty();
+            Asked<byte[]> asked = NestedRequest.QUESTION.ask(shards.node().requests(), node, request, limit);
+            return Waits.done(host, asked.response(), limit) ? Optional.of(asked.now().orThrow()) : Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (MusterException e) {

@@ -2,19 +2,19 @@ package io.muster.service.internal.builds;
 
 import io.muster.MusterNode;
 import io.muster.ServiceException;
-import io.muster.codec.TypeCodec;
 import io.muster.codes.NodeCodes;
+import io.muster.question.Question;
+import io.muster.question.Replies;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -22,9 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * members about each field that it has met. A client leaves that to the members. This class is thread-safe.
  */
 final class AbandonedFields {
-    private static final String TOPIC = "muster.builds.fields";
-    private static final TypeCodec<Question> QUESTION = ServiceCodecs.of(Question.class);
-    private static final TypeCodec<Answer> ANSWER = ServiceCodecs.of(Answer.class);
+    private static final Question<Fields, Answer> SURVEY =
+            new Question<>("muster.builds.fields", ServiceCodecs.body(Fields.class), ServiceCodecs.body(Answer.class));
     private static final Duration ASK = Duration.ofSeconds(1);
     private static final Duration ASK_EVERY = Duration.ofSeconds(3);
 
@@ -43,7 +42,7 @@ final class AbandonedFields {
     private long nextSurvey;
 
     /** Asks which fields a member can handle. The member takes over the fields of a client. */
-    record Question(SortedMap<String, Long> fields, boolean fromClient) {}
+    record Fields(SortedMap<String, Long> fields, boolean fromClient) {}
 
     /** The fields of a question that a member can handle, and those that it has found to be abandoned. */
     record Answer(List<String> handled, SortedMap<String, Long> abandoned) {}
@@ -55,8 +54,7 @@ final class AbandonedFields {
     }
 
     void serve() {
-        node.requests().serve(TOPIC, body -> {
-            Question question = Objects.requireNonNull(QUESTION.decode(body));
+        SURVEY.serve(node.requests(), question -> {
             if (question.fromClient()) {
                 question.fields().forEach(this::add);
             }
@@ -64,7 +62,7 @@ final class AbandonedFields {
             own.keySet().retainAll(listed());
             List<String> handled =
                     question.fields().keySet().stream().filter(history::handles).toList();
-            return CompletableFuture.completedFuture(ANSWER.encode(new Answer(handled, own)));
+            return new Answer(handled, own);
         });
     }
 
@@ -97,31 +95,26 @@ final class AbandonedFields {
         met.entrySet().removeIf(field -> field.getValue() < oldest || history.handles(field.getKey()));
         SortedMap<String, Long> asked = new TreeMap<>(met);
         boolean client = node.config().client();
-        byte[] question = QUESTION.encode(new Question(asked, client));
-        Map<String, CompletableFuture<byte[]>> replies = new TreeMap<>();
-        Builds.others(node).forEach(id -> replies.put(id, node.requests().send(id, TOPIC, question, ASK)));
-        Set<String> silent = new TreeSet<>();
+        var sent = SURVEY.askAll(node.requests(), Members.othersWithServices(node), new Fields(asked, client), ASK);
+        Replies<Answer> replies = Waits.replies(node.host(), sent, ASK);
         Set<String> handled = new TreeSet<>();
-        replies.forEach((member, reply) -> {
-            if (!Waits.doneUninterruptibly(node.host(), reply, ASK) || reply.isCompletedExceptionally()) {
-                silent.add(member);
-            } else if (client) {
+        for (Answer answer : replies.answers().values()) {
+            if (client) {
                 met.keySet().removeAll(asked.keySet());
             } else {
-                Answer answer = Objects.requireNonNull(ANSWER.decode(reply.join()));
                 handled.addAll(answer.handled());
                 answer.abandoned().forEach(this::add);
             }
-        });
+        }
         met.keySet().removeAll(handled);
         Set<String> left = new TreeSet<>(asked.keySet());
         left.removeAll(handled);
-        if (!silent.isEmpty()) {
+        if (!replies.unanswered().isEmpty()) {
             // A member that does not answer may have a field, but does not end a listing.
             left.retainAll(abandoned);
         }
         abandoned = left;
-        return List.copyOf(silent);
+        return replies.unanswered();
     }
 
     /** Returns the fields that no member has, as far as this node knows. */

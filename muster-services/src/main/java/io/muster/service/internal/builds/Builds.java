@@ -2,17 +2,20 @@ package io.muster.service.internal.builds;
 
 import io.muster.CallInterruptedException;
 import io.muster.Host;
-import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.NoQuorumException;
-import io.muster.RequestException;
 import io.muster.ServiceException;
 import io.muster.bytecode.CodeSources;
 import io.muster.codec.TypeOutline;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.type.Losses;
 import io.muster.codes.ServiceCodes;
+import io.muster.question.Asked;
+import io.muster.question.Body;
+import io.muster.question.Question;
+import io.muster.question.Reply;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
@@ -25,7 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Builds {
 
-    private static final String TOPIC = "muster.builds";
+    private static final Question<byte[], byte[]> HISTORY = new Question<>("muster.builds", Body.BYTES, Body.BYTES);
     private static final Duration ASK = Duration.ofSeconds(1);
     private static final Duration ASK_AGAIN = Duration.ofSeconds(5);
     private static final Duration PULL_EVERY = Duration.ofMinutes(1);
@@ -126,9 +128,9 @@ public final class Builds {
             now.driver().start(() -> pull(now));
             return;
         }
-        node.requests().serve(TOPIC, body -> {
-            merge(now, body);
-            return CompletableFuture.completedFuture(HistoryFile.CODEC.encode(history.entries()));
+        HISTORY.serve(node.requests(), theirs -> {
+            merge(now, theirs);
+            return HistoryFile.CODEC.encode(history.entries());
         });
         now.fields().serve();
         now.places().serve();
@@ -218,7 +220,7 @@ public final class Builds {
         if (now != null) {
             history.replaceNote(subject, List.copyOf(facts), now.since());
             now.file().save(history);
-            Waits.doneUninterruptibly(now.node().host(), exchangeWithAll(now), ASK);
+            exchangeWithAll(now);
         }
     }
 
@@ -291,7 +293,7 @@ public final class Builds {
         long withdrawals = history.withdrawals();
         if (withdrawalsSent != withdrawals) {
             // Until an older node hears of this build, it would discard a field of the value.
-            Waits.doneUninterruptibly(now.node().host(), exchangeWithAll(now), ASK);
+            exchangeWithAll(now);
             withdrawalsSent = withdrawals;
         }
         long revision = history.revision();
@@ -302,7 +304,7 @@ public final class Builds {
                 now.driver().wake();
                 if (now.node().config().client()) {
                     // One attempt only, because a client that is cut off can still write to the outbox.
-                    Waits.doneUninterruptibly(now.node().host(), exchangeWithAll(now), ASK);
+                    exchangeWithAll(now);
                 }
             }
             place.recordedAt = revision;
@@ -316,11 +318,10 @@ public final class Builds {
         }
         MusterNode node = now.node();
         if (!hasHeardMembers(node) && !Waits.left(node.host(), nextCatchUp).isPositive()) {
-            CompletableFuture<?>[] answers =
-                    others(node).stream().map(member -> exchange(now, member)).toArray(CompletableFuture<?>[]::new);
-            Waits.doneUninterruptibly(node.host(), CompletableFuture.allOf(answers), ASK);
+            List<String> members = Members.othersWithServices(node);
+            exchangeAndWait(now, members);
             // Delays the next attempt, because local reads continue without a quorum and must not wait each time.
-            nextCatchUp = Waits.deadline(node.host(), answers.length == 0 ? Duration.ZERO : ASK_AGAIN);
+            nextCatchUp = Waits.deadline(node.host(), members.isEmpty() ? Duration.ZERO : ASK_AGAIN);
         }
         if (hasHeardMembers(node)) {
             caughtUp = true;
@@ -329,8 +330,8 @@ public final class Builds {
 
     private boolean hasHeardMembers(MusterNode node) {
         return !delivered.isEmpty()
-                || (others(node).isEmpty()
-                        && node.glance(node.groups().getFirst()).members().stream()
+                || (Members.othersWithServices(node).isEmpty()
+                        && Members.ofFirstGroup(node).stream()
                                 .anyMatch(member -> member.id().equals(node.id())));
     }
 
@@ -367,13 +368,18 @@ public final class Builds {
     /** Sends the history to all members, and returns whether one has taken it. That member tells the others. */
     private boolean tellMembers(Started now) throws InterruptedException {
         long revision = history.revision();
-        Waits.done(now.node().host(), exchangeWithAll(now), ASK);
+        Waits.done(now.node().host(), exchange(now, Members.othersWithServices(now.node())), ASK);
         return announced.get() >= revision;
     }
 
-    private CompletableFuture<Void> exchangeWithAll(Started now) {
-        return CompletableFuture.allOf(
-                others(now.node()).stream().map(member -> exchange(now, member)).toArray(CompletableFuture<?>[]::new));
+    private void exchangeWithAll(Started now) {
+        exchangeAndWait(now, Members.othersWithServices(now.node()));
+    }
+
+    /** Exchanges the history with some members, and returns whether all of them have answered in time. */
+    private boolean exchangeAndWait(Started now, List<String> members) {
+        CompletableFuture<Void> all = exchange(now, members);
+        return Waits.doneUninterruptibly(now.node().host(), all, ASK) && !all.isCompletedExceptionally();
     }
 
     /** Returns whether this node's build satisfies {@code need}, the requirement of some work. */
@@ -462,7 +468,7 @@ public final class Builds {
     /** Asks the members before a client discards a field, and at times while it refuses one. Nobody tells a client. */
     private void learnOfLosses(Started now, List<String> lost) {
         if (lost.stream().anyMatch(history::isLossAccepted)) {
-            Waits.doneUninterruptibly(now.node().host(), exchangeWithAll(now), ASK);
+            exchangeWithAll(now);
         } else {
             var unused = askMembers(now, lost.getFirst());
         }
@@ -508,7 +514,7 @@ public final class Builds {
         if (!fields.isEmpty()) {
             fields.forEach(history::acceptLoss);
             now.file().save(history);
-            Waits.doneUninterruptibly(now.node().host(), exchangeWithAll(now), ASK);
+            exchangeWithAll(now);
             Driver.LOG.log(Level.WARNING, "an operator has accepted the loss of the fields " + fields);
         }
         return fields;
@@ -553,43 +559,25 @@ public final class Builds {
         if (again != null && Waits.left(node.host(), again).isPositive()) {
             return true;
         }
-        List<CompletableFuture<?>> answers = others(node).stream()
-                .<CompletableFuture<?>>map(member -> exchange(now, member))
-                .toList();
-        Waits.doneUninterruptibly(
-                node.host(), CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)), ASK);
-        long answered = answers.stream()
-                .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())
-                .count();
+        List<String> members = Members.othersWithServices(node);
+        boolean complete = exchangeAndWait(now, members);
         boolean client = node.config().client();
-        boolean informed = delivered.size() >= answers.size() / 2 + (client ? 1 : 0);
+        boolean informed = delivered.size() >= members.size() / 2 + (client ? 1 : 0);
         if (doubts.size() >= DOUBTS_MAX) {
             doubts.clear();
         }
         if (informed) {
             // A member that has heard from all others asks again only rarely, because new builds are pushed to members.
-            doubts.put(
-                    part,
-                    Waits.deadline(
-                            node.host(), answered == answers.size() && !client ? Duration.ofHours(1) : ASK_AGAIN));
+            doubts.put(part, Waits.deadline(node.host(), complete && !client ? Duration.ofHours(1) : ASK_AGAIN));
         }
         return informed;
-    }
-
-    /** Returns the other members that run services. */
-    public static List<String> others(MusterNode node) {
-        return node.glance(node.groups().getFirst()).members().stream()
-                .filter(member ->
-                        member.role() != Member.Role.WITNESS && !member.id().equals(node.id()))
-                .map(Member::id)
-                .toList();
     }
 
     /** On a client, periodically exchanges the history with one member, choosing the members in turn. */
     private Duration pull(Started now) {
         Host host = now.node().host();
         if (history.revision() > 0 && !Waits.left(host, nextPull).isPositive()) {
-            List<String> members = others(now.node());
+            List<String> members = Members.othersWithServices(now.node());
             delivered.keySet().retainAll(members);
             if (!members.isEmpty()) {
                 nextPull = Waits.deadline(host, ASK_AGAIN);
@@ -607,7 +595,7 @@ public final class Builds {
         if (revision == 0) {
             return Driver.IDLE;
         }
-        List<String> members = others(now.node());
+        List<String> members = Members.othersWithServices(now.node());
         delivered.keySet().retainAll(members);
         sending.values().removeIf(CompletableFuture::isDone);
         List<String> behind = members.stream()
@@ -620,31 +608,28 @@ public final class Builds {
         return Driver.IDLE;
     }
 
-    /** Sends this node's history, and merges the member's. A member that does not serve {@link #TOPIC} has none. */
+    private CompletableFuture<Void> exchange(Started now, List<String> members) {
+        return CompletableFuture.allOf(
+                members.stream().map(member -> exchange(now, member)).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Sends this node's history, and merges the member's. The future fails if the member is silent. */
     private CompletableFuture<?> exchange(Started now, String member) {
         long revision = history.revision();
         byte[] own = HistoryFile.CODEC.encode(history.entries());
-        return now.node().host().system().withCallbacks(() -> now.node()
-                .requests()
-                .send(member, TOPIC, own, ASK)
-                .handle((body, failure) -> {
-                    if (failure == null) {
-                        merge(now, body);
-                        announced.accumulateAndGet(revision, Math::max);
-                    } else if (!isNotServed(failure)) {
-                        throw new CompletionException(failure);
-                    }
-                    delivered.merge(member, revision, Math::max);
-                    if (history.revision() != revision) {
-                        now.driver().wake();
-                    }
-                    return true;
-                }));
-    }
-
-    private static boolean isNotServed(Throwable failure) {
-        return (failure instanceof CompletionException ? failure.getCause() : failure) instanceof RequestException known
-                && known.reason() == RequestException.Reason.NOT_SERVED;
+        Asked<byte[]> asked =
+                now.node().host().system().withCallbacks(() -> HISTORY.ask(now.node().requests(), member, own, ASK));
+        return asked.later().thenAccept(reply -> {
+            // A member that does not serve the topic has no history.
+            if (!(reply instanceof Reply.NotServed<byte[]>)) {
+                merge(now, reply.orThrow());
+                announced.accumulateAndGet(revision, Math::max);
+            }
+            delivered.merge(member, revision, Math::max);
+            if (history.revision() != revision) {
+                now.driver().wake();
+            }
+        });
     }
 
     private void merge(Started now, byte[] body) {

@@ -12,7 +12,12 @@ import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codes.ServiceCodes;
 import io.muster.config.StorageKeys;
+import io.muster.question.Body;
+import io.muster.question.Empty;
+import io.muster.question.Question;
+import io.muster.question.Replies;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.BuildNames.Rename;
@@ -39,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RenameCheck {
     private static final String FILE = "names.state";
-    private static final String TOPIC = "muster.names";
     private static final TypeCodec<BuildNames> CODEC = ServiceCodecs.of(BuildNames.class);
+    private static final Question<Empty, BuildNames> NAMES = new Question<>("muster.names", Body.EMPTY, Body.of(CODEC));
 
     /** The wait of a node that has found no cluster. It is short, because each node of a new cluster may spend it. */
     private static final Duration SEARCH = Duration.ofSeconds(2);
@@ -101,7 +106,7 @@ public final class RenameCheck {
         BuildNames accepted = own.after(recorded == null ? compareWithCluster(node, tasks) : recorded);
         byte[] encoded = CODEC.encode(accepted);
         if (!config.client()) {
-            node.requests().serve(TOPIC, request -> CompletableFuture.completedFuture(encoded));
+            NAMES.serve(node.requests(), _ -> accepted);
         }
         if (!config.client()
                 && config.storage().dataDirectory() != null
@@ -185,29 +190,16 @@ public final class RenameCheck {
     private static List<BuildNames> ask(MusterNode node, boolean joins) {
         long deadline = Waits.deadline(node.host(), SEARCH);
         while (true) {
-            List<CompletableFuture<BuildNames>> answers = Builds.others(node).stream()
-                    .map(member -> node.requests()
-                            .send(member, TOPIC, new byte[0], SEARCH)
-                            .thenApply(body -> Objects.requireNonNull(CODEC.decode(body))))
-                    .toList();
-            Waits.doneUninterruptibly(
-                    node.host(), CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)), SEARCH);
-            if (!joins
-                    || answers.stream().noneMatch(RenameCheck::wasUnreachable)
-                    || !Waits.left(node.host(), deadline).isPositive()) {
-                return answers.stream()
-                        .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())
-                        .map(CompletableFuture::join)
-                        .toList();
+            var asked = NAMES.askAll(node.requests(), Members.othersWithServices(node), Empty.VALUE, SEARCH);
+            Replies<BuildNames> replies = Waits.replies(node.host(), asked, SEARCH);
+            boolean connecting = joins
+                    && replies.byMember().values().stream()
+                            .anyMatch(reply -> reply.isSilent(RequestException.Reason.UNREACHABLE));
+            if (!connecting || !Waits.left(node.host(), deadline).isPositive()) {
+                return List.copyOf(replies.answers().values());
             }
             Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
         }
-    }
-
-    private static boolean wasUnreachable(CompletableFuture<?> answer) {
-        return answer.isCompletedExceptionally()
-                && answer.exceptionNow() instanceof RequestException failure
-                && failure.reason() == RequestException.Reason.UNREACHABLE;
     }
 
     private void judge(List<Rename> renames, boolean sameApplication) {

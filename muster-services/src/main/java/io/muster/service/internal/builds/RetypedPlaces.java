@@ -1,17 +1,16 @@
 package io.muster.service.internal.builds;
 
 import io.muster.MusterNode;
-import io.muster.codec.TypeCodec;
 import io.muster.codes.ServiceCodes;
+import io.muster.question.Body;
+import io.muster.question.Question;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * state of an entity or for a signal. This class is thread-safe.
  */
 final class RetypedPlaces {
-    private static final String TOPIC = "muster.builds.writing";
-    private static final TypeCodec<Definition> QUESTION = ServiceCodecs.of(Definition.class);
+    private static final Question<Definition, Boolean> WRITES =
+            new Question<>("muster.builds.writing", ServiceCodecs.body(Definition.class), Body.FLAG);
     private static final Duration ASK = Duration.ofSeconds(1);
 
     /** How long a place counts as in use after a write, and how long a node counts as starting. */
@@ -64,9 +63,9 @@ final class RetypedPlaces {
     }
 
     void serve() {
-        node.requests().serve(TOPIC, body -> {
-            Long time = written.get(Objects.requireNonNull(QUESTION.decode(body)));
-            return CompletableFuture.completedFuture(new byte[time != null && isRecent(time) ? 1 : 0]);
+        WRITES.serve(node.requests(), types -> {
+            Long time = written.get(types);
+            return time != null && isRecent(time);
         });
     }
 
@@ -137,23 +136,15 @@ final class RetypedPlaces {
 
     /** Returns whether a member uses the types of a conflict, and ends the conflict if none does. */
     private boolean ask(Definition other, Conflict conflict) {
-        List<String> members = Builds.others(node);
-        List<CompletableFuture<byte[]>> replies = members.stream()
-                .map(member -> node.requests().send(member, TOPIC, QUESTION.encode(other), ASK))
-                .toList();
-        Waits.doneUninterruptibly(
-                node.host(), CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new)), ASK);
-        int answers = 0;
-        for (int i = 0; i < members.size(); i++) {
-            if (replies.get(i).isDone() && !replies.get(i).isCompletedExceptionally()) {
-                answers++;
-                if (replies.get(i).join().length > 0) {
-                    conflicts.put(other, new Conflict(conflict.place(), conflict.change(), members.get(i)));
-                    return true;
-                }
+        var asked = WRITES.askAll(node.requests(), Members.othersWithServices(node), other, ASK);
+        Map<String, Boolean> answers = Waits.replies(node.host(), asked, ASK).answers();
+        for (Map.Entry<String, Boolean> answer : answers.entrySet()) {
+            if (answer.getValue()) {
+                conflicts.put(other, new Conflict(conflict.place(), conflict.change(), answer.getKey()));
+                return true;
             }
         }
-        if (answers == members.size() || !Waits.left(node.host(), patientUntil).isPositive()) {
+        if (answers.size() == asked.size() || !Waits.left(node.host(), patientUntil).isPositive()) {
             harmless.add(other);
             conflicts.remove(other);
         }

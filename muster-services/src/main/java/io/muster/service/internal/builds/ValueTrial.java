@@ -5,12 +5,14 @@ import io.muster.bytecode.CodeSources;
 import io.muster.codec.TypeOutline;
 import io.muster.codec.type.Losses;
 import io.muster.codes.ServiceCodes;
+import io.muster.question.Body;
+import io.muster.question.Question;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -34,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * serving build if no member runs it. This class is thread-safe.
  */
 final class ValueTrial {
-    private static final String TOPIC = "muster.builds.values";
+    private static final Question<String, byte[]> FAILURES =
+            new Question<>("muster.builds.values", Body.TEXT, Body.BYTES);
     private static final int PLACES_MAX = 10_000;
 
     /** How long a node counts as starting, and how long the members' numbers of failures stay valid. */
@@ -95,8 +98,7 @@ final class ValueTrial {
 
     /** Answers with this build's number of failures in a collection, or with nothing unless it has passed. */
     void serve() {
-        node.requests().serve(TOPIC, body -> {
-            String name = new String(body, StandardCharsets.UTF_8);
+        FAILURES.serveAsync(node.requests(), name -> {
             Subject subject = subjects.get(name);
             if (subject == null || open.containsKey(name)) {
                 return CompletableFuture.completedFuture(new byte[0]);
@@ -234,15 +236,8 @@ final class ValueTrial {
     }
 
     private OptionalInt ask(StoredPlace place) {
-        byte[] question = place.name().getBytes(StandardCharsets.UTF_8);
-        List<CompletableFuture<byte[]>> answers = Builds.others(node).stream()
-                .map(member -> node.requests().send(member, TOPIC, question, WAIT))
-                .toList();
-        Waits.doneUninterruptibly(
-                node.host(), CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)), WAIT);
-        return answers.stream()
-                .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())
-                .map(CompletableFuture::join)
+        var asked = FAILURES.askAll(node.requests(), Members.othersWithServices(node), place.name(), WAIT);
+        return Waits.replies(node.host(), asked, WAIT).answers().values().stream()
                 .filter(body -> body.length == Integer.BYTES)
                 .mapToInt(body -> ByteBuffer.wrap(body).getInt())
                 .min();

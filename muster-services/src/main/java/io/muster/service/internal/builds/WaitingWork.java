@@ -2,9 +2,11 @@ package io.muster.service.internal.builds;
 
 import io.muster.Host;
 import io.muster.MusterNode;
-import io.muster.codec.TypeCodec;
 import io.muster.codes.ServiceCodes;
+import io.muster.question.Body;
+import io.muster.question.Question;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
@@ -16,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WaitingWork {
 
-    private static final String TOPIC = "muster.builds.able";
-    private static final TypeCodec<Needs> NEEDS = ServiceCodecs.of(Needs.class);
+    private static final Question<Needs, byte[]> ABLE =
+            new Question<>("muster.builds.able", ServiceCodecs.body(Needs.class), Body.BYTES);
     private static final Duration ASK = Duration.ofMillis(500);
     private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(4);
 
@@ -78,13 +79,13 @@ public final class WaitingWork {
         }
         node.telemetry().gauge("muster_work_awaiting_code", () -> olderThan(Duration.ZERO)
                 .size());
-        node.requests().serve(TOPIC, body -> {
-            List<Definition> needs = Objects.requireNonNull(NEEDS.decode(body)).all();
+        ABLE.serve(node.requests(), question -> {
+            List<Definition> needs = question.all();
             byte[] answer = new byte[needs.size()];
             for (int i = 0; i < answer.length; i++) {
                 answer[i] = (byte) (builds.mayHave(needs.get(i)) ? 1 : 0);
             }
-            return CompletableFuture.completedFuture(answer);
+            return answer;
         });
         driver.start(() -> {
             survey(node);
@@ -169,18 +170,9 @@ public final class WaitingWork {
                 .distinct()
                 .limit(NEEDS_MAX)
                 .toList();
-        Map<String, CompletableFuture<byte[]>> asked = new TreeMap<>();
-        if (!needs.isEmpty()) {
-            byte[] question = NEEDS.encode(new Needs(needs));
-            Builds.others(node)
-                    .forEach(member -> asked.put(member, node.requests().send(member, TOPIC, question, ASK)));
-        }
-        Map<String, byte[]> answers = new TreeMap<>();
-        asked.forEach((member, answer) -> {
-            if (Waits.doneUninterruptibly(node.host(), answer, Driver.IDLE) && !answer.isCompletedExceptionally()) {
-                answers.put(member, answer.join());
-            }
-        });
+        List<String> members = needs.isEmpty() ? List.of() : Members.othersWithServices(node);
+        var asked = ABLE.askAll(node.requests(), members, new Needs(needs), ASK);
+        Map<String, byte[]> answers = Waits.replies(node.host(), asked, Driver.IDLE).answers();
         Map<Definition, Survey> found = new HashMap<>();
         for (int i = 0; i < needs.size(); i++) {
             int index = i;

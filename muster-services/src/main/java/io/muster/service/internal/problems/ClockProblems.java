@@ -3,6 +3,9 @@ package io.muster.service.internal.problems;
 import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.apply.NodeClock;
+import io.muster.question.Body;
+import io.muster.question.Empty;
+import io.muster.question.Question;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
@@ -10,18 +13,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
 /** Lists the effects of a wrong clock on one node, and lets an operator end them on all members. */
 public record ClockProblems(MusterNode node) implements ProblemSource {
-    private static final String TOPIC = "muster.clock.accept";
+    private static final Question<Empty, Empty> ACCEPT = new Question<>("muster.clock.accept", Body.EMPTY, Body.EMPTY);
 
     /** Returns the source of a node, which from then on obeys {@link #acceptOnAll}. */
     static ClockProblems start(MusterNode node) {
-        node.requests().serve(TOPIC, body -> {
+        ACCEPT.serve(node.requests(), _ -> {
             LogClock.of(node.host()).accept();
-            return CompletableFuture.completedFuture(new byte[0]);
+            return Empty.VALUE;
         });
         return new ClockProblems(node);
     }
@@ -56,15 +57,11 @@ public record ClockProblems(MusterNode node) implements ProblemSource {
     /** Declares the present clocks of all members to be right, and returns the members that have not confirmed it. */
     public List<String> acceptOnAll(Duration timeout) {
         LogClock.of(node.host()).accept();
-        Map<String, CompletableFuture<byte[]>> answers = new TreeMap<>();
-        NodeProblems.peers(NodeProblems.groups(node)).values().stream()
+        List<String> members = NodeProblems.peers(NodeProblems.groups(node)).values().stream()
                 .filter(member -> member.role() != Member.Role.WITNESS)
-                .forEach(member ->
-                        answers.put(member.id(), node.requests().send(member.id(), TOPIC, new byte[0], timeout)));
-        long deadline = Waits.deadline(node.host(), timeout);
-        answers.values()
-                .removeIf(answer -> Waits.doneUninterruptibly(node.host(), answer, Waits.left(node.host(), deadline))
-                        && !answer.isCompletedExceptionally());
-        return List.copyOf(answers.keySet());
+                .map(Member::id)
+                .toList();
+        var asked = ACCEPT.askAll(node.requests(), members, Empty.VALUE, timeout);
+        return Waits.replies(node.host(), asked, timeout).unanswered();
     }
 }

@@ -2,8 +2,10 @@ package io.muster.service.internal.problems;
 
 import io.muster.ClusterStatus;
 import io.muster.MusterNode;
+import io.muster.question.Body;
+import io.muster.question.Empty;
+import io.muster.question.Question;
 import io.muster.service.internal.Waits;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * than a restart. This class is thread-safe.
  */
 public final class PlannedStops {
-    private static final String TOPIC = "muster.alerts.stopping";
+    private static final Question<String, Empty> STOPS =
+            new Question<>("muster.alerts.stopping", Body.TEXT, Body.EMPTY);
     static final Duration RESTART = Duration.ofMinutes(3);
     private static final Duration ROUND = Duration.ofMillis(100);
     private static final int ROUNDS = 10;
@@ -31,9 +34,9 @@ public final class PlannedStops {
     public PlannedStops(MusterNode node) {
         this.node = node;
         excuse(node.id());
-        node.requests().serve(TOPIC, id -> {
-            excuse(new String(id, StandardCharsets.UTF_8));
-            return CompletableFuture.completedFuture(new byte[0]);
+        STOPS.serve(node.requests(), member -> {
+            excuse(member);
+            return Empty.VALUE;
         });
     }
 
@@ -57,19 +60,16 @@ public final class PlannedStops {
 
     /** Sends the stop notice, and repeats it, because a member that has just restarted may still be connecting. */
     private void tell(Set<String> members) {
-        byte[] id = node.id().getBytes(StandardCharsets.UTF_8);
         Set<String> untold = new ConcurrentSkipListSet<>(members);
         for (int round = 0; round < ROUNDS && !untold.isEmpty(); round++) {
             CompletableFuture<Boolean> told = new CompletableFuture<>();
             for (String member : untold) {
-                var unused = node.requests()
-                        .send(member, TOPIC, id, ROUND.multipliedBy(ROUNDS))
-                        .thenRun(() -> {
-                            untold.remove(member);
-                            if (untold.isEmpty()) {
-                                told.complete(true);
-                            }
-                        });
+                STOPS.ask(node.requests(), member, node.id(), ROUND.multipliedBy(ROUNDS)).onAnswer(_ -> {
+                    untold.remove(member);
+                    if (untold.isEmpty()) {
+                        told.complete(true);
+                    }
+                });
             }
             Waits.doneUninterruptibly(node.host(), told, ROUND);
         }

@@ -2,11 +2,11 @@ package io.muster.service.internal.problems;
 
 import io.muster.ClusterStatus;
 import io.muster.MusterNode;
-import io.muster.RequestException;
 import io.muster.Requests;
-import io.muster.json.Json;
+import io.muster.question.Body;
+import io.muster.question.Question;
+import io.muster.question.Reply;
 import io.muster.service.internal.Waits;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,12 +27,13 @@ import org.jspecify.annotations.Nullable;
  * so it needs no quorum. It does nothing while nobody asks. Thread-safe.
  */
 public final class ProblemMonitor {
-    private static final String TOPIC = "muster.problems";
+    /** Asks a node with the management API for the status of a group. Every Muster version serves it. */
+    public static final Question<String, ClusterStatus> STATUS =
+            new Question<>("muster.management.status", Body.TEXT, Body.json(ClusterStatus.class));
 
-    /**
-     * The request topic on which a node with the management API reports a group's status. Every Muster version has it.
-     */
-    public static final String STATUS_TOPIC = "muster.management.status";
+    /** Asks a member for its findings, except for the scopes that the question lists, one on each line. */
+    private static final Question<String, Report> FINDINGS =
+            new Question<>("muster.problems", Body.TEXT, Body.json(Report.class));
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration SCRAPE = Duration.ofMillis(500);
@@ -66,8 +67,7 @@ public final class ProblemMonitor {
         // The series must exist before the first failure, or Prometheus sees no increase.
         NewFailures.counter(node).add(0);
         node.listen(monitor.status::hear);
-        node.requests().serve(TOPIC, body -> new CompletableFuture<byte[]>()
-                .completeAsync(() -> monitor.answer(body), task -> node.host().start("muster-problems", task)));
+        FINDINGS.serve(node.requests(), task -> node.host().start("muster-problems", task), monitor::answer);
         for (ProblemKind kind : ProblemKind.values()) {
             node.telemetry().gauge("muster_problems{kind=\"" + kind.label() + "\"}", () -> monitor.count(kind));
         }
@@ -93,7 +93,7 @@ public final class ProblemMonitor {
         Map<String, List<Problem>> byScope = new LinkedHashMap<>();
         byScope.put("members", status.ofCluster(groups));
         own(groups).forEach(scope -> byScope.put(scope.name(), scope.problems()));
-        byte[] known = String.join("\n", byScope.keySet()).getBytes(StandardCharsets.UTF_8);
+        String known = String.join("\n", byScope.keySet());
         long deadline = Waits.deadline(node.host(), TIMEOUT);
         Map<String, CompletableFuture<Report>> reports = new TreeMap<>();
         NodeProblems.peers(groups).values().stream()
@@ -126,46 +126,34 @@ public final class ProblemMonitor {
     }
 
     /** Answers another node with this node's findings, except for the scopes that {@code question} lists as known. */
-    private byte[] answer(byte[] question) {
-        Set<String> known =
-                Set.copyOf(new String(question, StandardCharsets.UTF_8).lines().toList());
+    private Report answer(String question) {
+        Set<String> known = Set.copyOf(question.lines().toList());
         List<Findings.Scope> scopes = own(status.groups()).stream()
                 .filter(scope -> !known.contains(scope.name()))
                 .toList();
-        byte[] report = Json.write(new Report(posts, scopes)).getBytes(StandardCharsets.UTF_8);
         // Drops scopes until the report fits; other replicas can supply them. The node's status is first and small.
-        for (int size = scopes.size() / 2; report.length > Requests.BODY_BYTES_MAX; size /= 2) {
-            report = Json.write(new Report(posts, scopes.subList(0, size))).getBytes(StandardCharsets.UTF_8);
+        while (FINDINGS.response().encode(new Report(posts, scopes)).length > Requests.BODY_BYTES_MAX) {
+            scopes = scopes.subList(0, scopes.size() / 2);
         }
-        return report;
+        return new Report(posts, scopes);
     }
 
     /**
-     * Asks a member for its report. For a member that does not serve {@link #TOPIC}, the report is derived from its
-     * status. For one that runs neither services nor the management API, it is empty.
+     * Asks a member for its report. For a member that does not serve {@link #FINDINGS}, the report is derived from
+     * its status. For one that runs neither services nor the management API, it is empty.
      */
-    private CompletableFuture<Report> ask(String member, byte[] question, String group) {
-        return send(member, TOPIC, question, Report.class)
-                .exceptionallyCompose(failure -> !isUnknownTopic(failure)
-                        ? CompletableFuture.failedFuture(failure)
-                        : send(member, STATUS_TOPIC, group.getBytes(StandardCharsets.UTF_8), ClusterStatus.class)
-                                .handle((told, none) ->
-                                        only(member, told == null ? List.of() : NodeProblems.of(List.of(told)))));
-    }
-
-    private static boolean isUnknownTopic(Throwable failure) {
-        return failure.getCause() instanceof RequestException refused
-                && refused.reason() == RequestException.Reason.NOT_SERVED;
+    private CompletableFuture<Report> ask(String member, String known, String group) {
+        return FINDINGS.ask(node.requests(), member, known, TIMEOUT)
+                .later()
+                .thenCompose(reply -> reply instanceof Reply.NotServed<Report>
+                        ? STATUS.ask(node.requests(), member, group, TIMEOUT)
+                                .later()
+                                .thenApply(told -> only(member, NodeProblems.of(told.answer().stream().toList())))
+                        : CompletableFuture.completedFuture(reply.orThrow()));
     }
 
     private static Report only(String member, List<Problem> problems) {
         return new Report(false, List.of(new Findings.Scope("status on " + member, problems)));
-    }
-
-    private <T> CompletableFuture<T> send(String member, String topic, byte[] body, Class<T> type) {
-        return node.requests()
-                .send(member, topic, body, TIMEOUT)
-                .thenApply(reply -> Json.as(Json.parse(new String(reply, StandardCharsets.UTF_8)), type));
     }
 
     /**

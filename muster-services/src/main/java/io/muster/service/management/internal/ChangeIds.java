@@ -5,6 +5,9 @@ import io.muster.MusterNode;
 import io.muster.RequestException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.question.Body;
+import io.muster.question.Question;
+import io.muster.service.internal.Members;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -43,7 +46,7 @@ final class ChangeIds {
 
     ChangeIds(MusterNode node) {
         this.node = node;
-        PeerViews.serve(node, TOPIC, this::add);
+        PeerViews.serve(node, new Question<>(TOPIC, Body.TEXT, Body.TEXT), id -> String.valueOf(add(id)));
     }
 
     /** Throws unless the id of a request, if it has one, is new to a majority of the voters. */
@@ -70,9 +73,7 @@ final class ChangeIds {
 
     /** Returns {@code NEW} as soon as a majority has said so, and otherwise the reason once all have answered. */
     private CompletableFuture<Answer> ask(String id) {
-        List<Member> voters = node.glance(node.groups().getFirst()).members().stream()
-                .filter(Member::voter)
-                .toList();
+        List<Member> voters = Members.ofFirstGroup(node).stream().filter(Member::voter).toList();
         CompletableFuture<Answer> verdict = new CompletableFuture<>();
         AtomicInteger lacking = new AtomicInteger(voters.size() / 2 + 1);
         AtomicInteger open = new AtomicInteger(voters.size());

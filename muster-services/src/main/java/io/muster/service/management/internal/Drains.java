@@ -5,21 +5,25 @@ import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.json.Json;
+import io.muster.question.Asked;
+import io.muster.question.Body;
+import io.muster.question.Question;
+import io.muster.question.Reply;
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.sharding.Sharding;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /** Moves all leaderships away from this node, or lets it lead shards again, also at the request of another member. */
 final class Drains {
-    private static final String TOPIC = "muster.management.drain";
+    /** The question is the timeout of a drain in milliseconds, or empty for a resumption. The answer is JSON text. */
+    private static final Question<String, String> DRAIN =
+            new Question<>("muster.management.drain", Body.TEXT, Body.TEXT);
+
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     /** Lets the other member report its own timeout, which has more detail. */
@@ -32,10 +36,9 @@ final class Drains {
     Drains(Services services) {
         this.services = services;
         this.node = services.node();
-        PeerViews.serve(node, TOPIC, this::answer);
+        PeerViews.serve(node, DRAIN, request -> Json.write(answer(request)));
     }
 
-    /** Runs a request, which is the timeout of a drain in milliseconds, or empty for a resumption. */
     private Map<String, String> answer(String request) {
         try {
             if (request.isEmpty()) {
@@ -55,18 +58,18 @@ final class Drains {
                 .noneMatch(each -> each.id().equals(member))) {
             throw new Rejection(404, "there is no member '" + Names.shown(member, 128) + "': list them for their ids");
         }
-        byte[] request = (drain ? Long.toString(timeout.toMillis()) : "").getBytes(StandardCharsets.UTF_8);
+        String request = drain ? Long.toString(timeout.toMillis()) : "";
         Duration limit = timeout.plus(MARGIN);
         try {
-            byte[] reply = node.host().await(node.requests().send(member, TOPIC, request, limit), limit);
-            if (Json.parse(new String(reply, StandardCharsets.UTF_8)) instanceof Map<?, ?> answer
+            Asked<String> asked = DRAIN.ask(node.requests(), member, request, limit);
+            Reply<String> reply = asked.await(node.host(), limit);
+            if (!asked.isDone()) {
+                throw unfinished(member, "it has not answered in time");
+            }
+            if (Json.parse(reply.orThrow()) instanceof Map<?, ?> answer
                     && answer.get("failure") instanceof String failure) {
                 throw unfinished(member, failure);
             }
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof MusterException known ? known : unfinished(member, "the request has failed");
-        } catch (TimeoutException e) {
-            throw unfinished(member, "it has not answered in time");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw unfinished(member, "the wait was interrupted");

@@ -4,25 +4,27 @@ import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.MusterNode;
-import io.muster.json.Json;
+import io.muster.question.Asked;
+import io.muster.question.Body;
+import io.muster.question.Empty;
+import io.muster.question.Question;
 import io.muster.service.Services;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.management.NodeLoad;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Asks other members for what only they know, so that every node can show the whole cluster. */
 final class PeerViews {
-    private static final String STATUS = ProblemMonitor.STATUS_TOPIC;
-    private static final String LOAD = "muster.management.load";
-    private static final String RELEASES = "muster.management.releases";
+    private static final Question<Empty, NodeLoad> LOAD =
+            new Question<>("muster.management.load", Body.EMPTY, Body.json(NodeLoad.class));
+    private static final Question<Empty, Releases> RELEASES =
+            new Question<>("muster.management.releases", Body.EMPTY, Body.json(Releases.class));
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private final MusterNode node;
@@ -33,21 +35,15 @@ final class PeerViews {
     /** Creates the views, and starts to answer the corresponding requests of other members. */
     PeerViews(Services services) {
         this.node = services.node();
-        serve(node, STATUS, node::glance);
-        serve(node, LOAD, unused -> load(services));
-        serve(node, RELEASES, unused -> new Releases(ReleaseRoutes.local(node)));
+        serve(node, ProblemMonitor.STATUS, node::glance);
+        serve(node, LOAD, _ -> load(services));
+        serve(node, RELEASES, _ -> new Releases(ReleaseRoutes.local(node)));
     }
 
-    /** Answers the requests of other members with JSON. */
-    static void serve(MusterNode node, String topic, Function<String, Object> answer) {
+    /** Answers a question of other members on the pool of the node. */
+    static <Q, A> void serve(MusterNode node, Question<Q, A> question, Function<Q, A> answer) {
         try {
-            node.requests().serve(topic, body -> {
-                CompletableFuture<byte[]> reply = new CompletableFuture<>();
-                return reply.completeAsync(
-                        () -> Json.write(answer.apply(new String(body, StandardCharsets.UTF_8)))
-                                .getBytes(StandardCharsets.UTF_8),
-                        task -> node.host().system().execute("muster-management", task));
-            });
+            question.serve(node.requests(), task -> node.host().system().execute("muster-management", task), answer);
         } catch (IllegalStateException e) {
             // An earlier ManagementApi of this node already serves the topic, with the same answers.
         }
@@ -73,43 +69,30 @@ final class PeerViews {
         String leader = local.leaderId();
         return leader == null || leader.equals(node.id())
                 ? local.members()
-                : await(ask(leader, STATUS, group), ClusterStatus.class)
+                : await(ProblemMonitor.STATUS.ask(node.requests(), leader, group, TIMEOUT))
                         .orElse(local)
                         .members();
     }
 
     /** Returns the load of the members of a group that answer in time. */
     List<NodeLoad> loads(String group) {
-        List<CompletableFuture<byte[]>> replies = node.glance(group).members().stream()
-                .map(member -> ask(member.id(), LOAD, ""))
-                .toList();
-        return replies.stream()
-                .flatMap(reply -> await(reply, NodeLoad.class).stream())
-                .toList();
+        return askAll(LOAD, node.glance(group).members().stream().map(Member::id)).toList();
     }
 
     /** Returns the releases of all groups, as each other member that answers in time sees them. */
     List<Administration.ReleaseStatus> releases() {
-        List<CompletableFuture<byte[]>> replies = node.glance(node.groups().getFirst()).members().stream()
-                .filter(member -> !member.id().equals(node.id()))
-                .map(member -> ask(member.id(), RELEASES, ""))
-                .toList();
-        return replies.stream()
-                .flatMap(reply -> await(reply, Releases.class).stream())
-                .flatMap(answer -> answer.groups().stream())
-                .toList();
+        Stream<String> others = Members.ofFirstGroup(node).stream().map(Member::id).filter(id -> !id.equals(node.id()));
+        return askAll(RELEASES, others).flatMap(answer -> answer.groups().stream()).toList();
     }
 
-    private CompletableFuture<byte[]> ask(String member, String topic, String text) {
-        return node.requests().send(member, topic, text.getBytes(StandardCharsets.UTF_8), TIMEOUT);
+    private <A> Stream<A> askAll(Question<Empty, A> question, Stream<String> members) {
+        return question.askAll(node.requests(), members.toList(), Empty.VALUE, TIMEOUT).values().stream()
+                .flatMap(asked -> await(asked).stream());
     }
 
-    private <T> Optional<T> await(CompletableFuture<byte[]> reply, Class<T> type) {
+    private <A> Optional<A> await(Asked<A> asked) {
         try {
-            return Optional.of(
-                    Json.as(Json.parse(new String(node.host().await(reply, TIMEOUT), StandardCharsets.UTF_8)), type));
-        } catch (ExecutionException | TimeoutException | IllegalArgumentException e) {
-            return Optional.empty();
+            return asked.await(node.host(), TIMEOUT).answer();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();

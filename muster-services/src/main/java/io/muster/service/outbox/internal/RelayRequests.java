@@ -2,11 +2,13 @@ package io.muster.service.outbox.internal;
 
 import io.muster.Member;
 import io.muster.MusterNode;
+import io.muster.question.Body;
+import io.muster.question.Empty;
+import io.muster.question.Question;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.Waits;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -14,21 +16,21 @@ import java.util.function.Consumer;
  * batch in a later scan.
  */
 final class RelayRequests {
-    private static final String TOPIC = "muster.outbox.relay";
+    private static final Question<String, Empty> RELAY = new Question<>("muster.outbox.relay", Body.TEXT, Body.EMPTY);
 
     private RelayRequests() {}
 
     /** Passes the batches of clients to this member's relay. */
     static void serve(MusterNode node, Consumer<String> relay) {
-        node.requests().serve(TOPIC, body -> {
-            RowId.parse(new String(body, StandardCharsets.UTF_8) + "-0").ifPresent(row -> relay.accept(row.batch()));
-            return CompletableFuture.completedFuture(new byte[0]);
+        RELAY.serve(node.requests(), batch -> {
+            RowId.parse(batch + "-0").ifPresent(row -> relay.accept(row.batch()));
+            return Empty.VALUE;
         });
     }
 
     /** Asks a member to relay a batch. Returns false, because a client does not learn whether the batch had rows. */
     static boolean send(MusterNode node, String batch) {
-        List<Member> members = node.glance(node.groups().getFirst()).members().stream()
+        List<Member> members = Members.ofFirstGroup(node).stream()
                 .filter(member -> member.role() != Member.Role.WITNESS && member.state() != Member.State.UNREACHABLE)
                 .toList();
         if (!members.isEmpty()) {
@@ -36,10 +38,7 @@ final class RelayRequests {
             String member = members.get(Math.floorMod(node.id().hashCode(), members.size()))
                     .id();
             // Wait for the answer, so that each worker has at most one open request.
-            var unused = Waits.doneUninterruptibly(
-                    node.host(),
-                    node.requests().send(member, TOPIC, batch.getBytes(StandardCharsets.UTF_8), Driver.IDLE),
-                    Driver.IDLE);
+            Waits.reply(node.host(), RELAY.ask(node.requests(), member, batch, Driver.IDLE), Driver.IDLE);
         }
         return false;
     }

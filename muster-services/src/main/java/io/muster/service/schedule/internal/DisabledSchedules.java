@@ -2,10 +2,12 @@ package io.muster.service.schedule.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterNode;
+import io.muster.question.Body;
+import io.muster.question.Question;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
-import io.muster.service.internal.builds.Builds;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
@@ -13,13 +15,10 @@ import io.muster.service.lock.internal.Campaign;
 import io.muster.service.lock.internal.LockService;
 import io.muster.service.lock.internal.Tenure;
 import io.muster.service.schedule.RunRecord;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
@@ -31,7 +30,8 @@ final class DisabledSchedules {
     /** The stored times of a schedule that is off. */
     static final String OFF = "off";
 
-    private static final String TOPIC = "muster.schedules.off";
+    private static final Question<String, Boolean> IS_OFF =
+            new Question<>("muster.schedules.off", Body.TEXT, Body.FLAG);
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final CoordinationState state;
@@ -52,10 +52,7 @@ final class DisabledSchedules {
     /** Declares that this node has switched off the schedule with a stored name. */
     synchronized void add(String name) {
         if (!group.onClient() && names.add(name) && names.size() == 1) {
-            group.node().requests().serve(TOPIC, body -> {
-                boolean off = names.contains(new String(body, StandardCharsets.UTF_8));
-                return CompletableFuture.completedFuture(new byte[off ? 1 : 0]);
-            });
+            IS_OFF.serve(group.node().requests(), names::contains);
             driver.start(this::step);
         }
     }
@@ -87,14 +84,8 @@ final class DisabledSchedules {
 
     private boolean isOffEverywhere(String name) {
         MusterNode node = group.node();
-        byte[] question = name.getBytes(StandardCharsets.UTF_8);
-        List<CompletableFuture<byte[]>> answers = Builds.others(node).stream()
-                .map(member -> node.requests().send(member, TOPIC, question, Driver.IDLE))
-                .toList();
-        return answers.stream()
-                .allMatch(answer -> Waits.doneUninterruptibly(node.host(), answer, Driver.IDLE)
-                        && !answer.isCompletedExceptionally()
-                        && answer.join().length == 1);
+        return IS_OFF.askAll(node.requests(), Members.othersWithServices(node), name, Driver.IDLE).values().stream()
+                .allMatch(asked -> Waits.reply(node.host(), asked, Driver.IDLE).answer().orElse(false));
     }
 
     /** Asks again under the lock, because a node that has the schedule on may have held it meanwhile. */

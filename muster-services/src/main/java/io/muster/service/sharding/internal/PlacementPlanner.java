@@ -8,11 +8,16 @@ import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.RequestException;
 import io.muster.ServiceException;
-import io.muster.codec.TypeCodec;
 import io.muster.codec.type.Added;
 import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.config.PermanentMembers;
+import io.muster.question.Asked;
+import io.muster.question.Body;
+import io.muster.question.Empty;
+import io.muster.question.Question;
+import io.muster.question.Replies;
+import io.muster.question.Reply;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
@@ -41,7 +46,13 @@ import org.jspecify.annotations.Nullable;
  * Every node answers the planner's questions and can describe the placement.
  */
 final class PlacementPlanner {
-    private static final String TOPIC = "muster.placement.planner";
+    private static final Question<Request, Offer> PLANNER = new Question<>(
+            "muster.placement.planner", ServiceCodecs.body(Request.class), ServiceCodecs.body(Offer.class));
+
+    /** A report on no shard. A node with placement serves it even before its planner has started. */
+    private static final Question<Empty, Empty> NO_LEADERS =
+            new Question<>("muster.placement.leaders", Body.EMPTY, Body.EMPTY);
+
     private static final Duration ASK = Duration.ofSeconds(1);
     /** The timeout of one request to move a shard. A longer move is requested again, from a fresh view. */
     private static final Duration MOVE = Duration.ofSeconds(10);
@@ -53,9 +64,6 @@ final class PlacementPlanner {
 
     private static final Duration VACATE_POLL = Duration.ofMillis(250);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
-
-    private static final TypeCodec<Request> REQUESTS = ServiceCodecs.of(Request.class);
-    private static final TypeCodec<Offer> OFFERS = ServiceCodecs.of(Offer.class);
 
     private final Shards shards;
     private final ShardBalancer balancer;
@@ -125,12 +133,7 @@ final class PlacementPlanner {
         if (!shards.placed()) {
             return;
         }
-        node.requests().serve(TOPIC, body -> {
-            Request request = Objects.requireNonNull(REQUESTS.decode(body));
-            return new CompletableFuture<byte[]>()
-                    .completeAsync(() -> OFFERS.encode(answer(request)), task -> host.system()
-                            .execute("muster-placement", task));
-        });
+        PLANNER.serve(node.requests(), task -> host.system().execute("muster-placement", task), this::answer);
         node.telemetry().gauge("muster_placement_misplaced", () -> misplaced);
         node.telemetry().gauge("muster_placement_blocked", () -> problem.isEmpty() ? 0 : 1);
         driver.start(this::step);
@@ -185,16 +188,8 @@ final class PlacementPlanner {
                 bytes);
     }
 
-    private CompletableFuture<byte[]> send(String member, Request request, Duration limit) {
-        return node.requests().send(member, TOPIC, REQUESTS.encode(request), limit);
-    }
-
     private Offer call(String member, Request request) {
-        CompletableFuture<byte[]> answer = send(member, request, MOVE);
-        if (!Waits.doneUninterruptibly(host, answer, MOVE.plus(ASK))) {
-            throw new RequestException(RequestException.Reason.NO_RESPONSE, "node '" + member + "' did not answer");
-        }
-        return Objects.requireNonNull(OFFERS.decode(Waits.result(answer)));
+        return Waits.reply(host, PLANNER.ask(node.requests(), member, request, MOVE), MOVE.plus(ASK)).orThrow();
     }
 
     void drain(String member, boolean value) {
@@ -215,25 +210,18 @@ final class PlacementPlanner {
 
     private Survey survey() {
         List<Member> members = node.glance(shards.clusterGroup()).members();
-        Map<String, CompletableFuture<byte[]>> answers = new TreeMap<>();
-        if (shards.placed()) {
-            members.forEach(member -> answers.put(member.id(), send(member.id(), new Describe(), ASK)));
-        }
+        List<String> ids = shards.placed() ? members.stream().map(Member::id).toList() : List.of();
+        var asked = PLANNER.askAll(node.requests(), ids, new Describe(), ASK);
+        Replies<Offer> replies = Waits.replies(host, asked, ASK.plus(ASK));
+        Map<String, Offer> offers = replies.answers();
         Map<String, Long> bytes = new TreeMap<>();
+        offers.values().forEach(offer -> bytes.putAll(offer.bytes()));
         List<PlacementPlan.Node> nodes = new ArrayList<>();
         for (Member member : members) {
-            CompletableFuture<byte[]> answer = answers.get(member.id());
-            Offer offer = null;
-            boolean disabled = answer == null && member.state() != Member.State.UNREACHABLE;
-            try {
-                if (answer != null && Waits.doneUninterruptibly(host, answer, ASK.plus(ASK))) {
-                    offer = Objects.requireNonNull(OFFERS.decode(Waits.result(answer)));
-                    bytes.putAll(offer.bytes());
-                }
-            } catch (RequestException e) {
-                disabled = e.reason() == RequestException.Reason.NOT_SERVED && lacksPlacement(member.id());
-            }
-            nodes.add(describe(member, offer, disabled));
+            boolean disabled = shards.placed()
+                    ? replies.byMember().get(member.id()) instanceof Reply.NotServed<?> && lacksPlacement(member.id())
+                    : member.state() != Member.State.UNREACHABLE;
+            nodes.add(describe(member, offers.get(member.id()), disabled));
         }
         return new Survey(
                 new PlacementPlan(
@@ -243,16 +231,9 @@ final class PlacementPlanner {
                 bytes);
     }
 
-    /**
-     * Returns whether a member runs without placement. It tests whether the member serves {@code
-     * muster.placement.leaders}, as a node with placement does even before its planner has started.
-     */
     private boolean lacksPlacement(String member) {
-        CompletableFuture<byte[]> answer = node.requests().send(member, "muster.placement.leaders", new byte[0], ASK);
-        return Waits.doneUninterruptibly(host, answer, ASK)
-                && answer.isCompletedExceptionally()
-                && answer.exceptionNow() instanceof RequestException e
-                && e.reason() == RequestException.Reason.NOT_SERVED;
+        Asked<Empty> asked = NO_LEADERS.ask(node.requests(), member, Empty.VALUE, ASK);
+        return Waits.reply(host, asked, ASK) instanceof Reply.NotServed<?>;
     }
 
     private PlacementPlan.Node describe(Member member, @Nullable Offer offer, boolean disabled) {

@@ -4,8 +4,10 @@ import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.MusterException;
 import io.muster.MusterNode;
-import io.muster.codec.TypeCodec;
 import io.muster.codec.type.Added;
+import io.muster.question.Body;
+import io.muster.question.Empty;
+import io.muster.question.Question;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceCodecs;
@@ -22,7 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,14 +32,14 @@ import org.jspecify.annotations.Nullable;
  * must not lead.
  */
 final class ShardBalancer {
-    private static final String TOPIC = "muster.shards.offer";
+    private static final Question<Empty, Offer> OFFER =
+            new Question<>("muster.shards.offer", Body.EMPTY, ServiceCodecs.body(Offer.class));
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
 
     /** How long a hand-over to a node with another build waits for the shard's running work before interrupting it. */
     private static final Duration WAIT_FOR_CODE_MAX = Duration.ofMinutes(5);
 
     private static final Duration ASK = Duration.ofMillis(500);
-    private static final TypeCodec<Offer> OFFERS = ServiceCodecs.of(Offer.class);
 
     private final Shards shards;
     private final MusterNode node;
@@ -96,8 +97,7 @@ final class ShardBalancer {
     }
 
     void start() {
-        node.requests()
-                .serve(TOPIC, body -> CompletableFuture.completedFuture(OFFERS.encode(stopped ? Offer.NONE : own)));
+        OFFER.serve(node.requests(), _ -> stopped ? Offer.NONE : own);
         driver.start(this::step);
     }
 
@@ -226,16 +226,10 @@ final class ShardBalancer {
     }
 
     private Map<String, Offer> ask(List<String> voters) {
-        Map<String, CompletableFuture<byte[]>> asked = new TreeMap<>();
-        voters.stream()
-                .filter(voter -> !voter.equals(node.id()))
-                .forEach(voter -> asked.put(voter, node.requests().send(voter, TOPIC, new byte[0], ASK)));
+        List<String> others = voters.stream().filter(voter -> !voter.equals(node.id())).toList();
         Map<String, Offer> offers = new TreeMap<>(Map.of(node.id(), own));
-        asked.forEach((voter, answer) -> {
-            if (Waits.doneUninterruptibly(node.host(), answer, Driver.IDLE) && !answer.isCompletedExceptionally()) {
-                offers.put(voter, Objects.requireNonNull(OFFERS.decode(answer.join())));
-            }
-        });
+        var asked = OFFER.askAll(node.requests(), others, Empty.VALUE, ASK);
+        offers.putAll(Waits.replies(node.host(), asked, Driver.IDLE).answers());
         return offers;
     }
 

@@ -1,6 +1,6 @@
 package io.muster.service.topic.internal;
 
-import io.muster.codec.TypeCodec;
+import io.muster.question.Question;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.topic.CloseReason;
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param incarnation changes whenever the producer's node starts, which restarts its sequence numbers
  */
 record ChannelExchange(String from, long incarnation, String topic, String type, List<Part> parts) {
-    static final String TOPIC = "muster-topics-channels";
-    static final TypeCodec<ChannelExchange> CODEC = ServiceCodecs.of(ChannelExchange.class);
+    static final Question<ChannelExchange, Credits> QUESTION = new Question<>(
+            "muster-topics-channels", ServiceCodecs.body(ChannelExchange.class), ServiceCodecs.body(Credits.class));
 
     /** The most subscribers of one topic that a node lists, which bounds the size of requests and responses. */
     static final int SUBSCRIBERS_MAX = 1000;
@@ -66,7 +66,5 @@ record ChannelExchange(String from, long incarnation, String topic, String type,
      * @param ended the final credits of those subscribers in the request that have ended; null from a Muster version
      *     that does not send them
      */
-    record Credits(List<Credit> all, @Nullable List<Credit> ended) {
-        static final TypeCodec<Credits> CODEC = ServiceCodecs.of(Credits.class);
-    }
+    record Credits(List<Credit> all, @Nullable List<Credit> ended) {}
 }

@@ -9,8 +9,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -62,12 +60,11 @@ final class PeerQueue {
     private void send() {
         for (List<Message> batch = next(); !batch.isEmpty(); batch = next()) {
             try {
-                byte[] body = Batch.CODEC.encode(new Batch(batch, node.id()));
-                node.host()
-                        .await(
-                                node.requests().send(peer, TransientHub.REQUEST_TOPIC, body, TIMEOUT),
-                                TIMEOUT.multipliedBy(2));
-            } catch (ExecutionException | TimeoutException | InterruptedException | MusterException e) {
+                TransientHub.DELIVER
+                        .ask(node.requests(), peer, new Batch(batch, node.id()), TIMEOUT)
+                        .await(node.host(), TIMEOUT.multipliedBy(2))
+                        .orThrow();
+            } catch (InterruptedException | MusterException _) {
                 dropped.add(batch.size());
             }
         }

@@ -2,6 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.MusterNode;
 import io.muster.duty.ExponentialBackoff;
+import io.muster.question.Asked;
 import io.muster.service.internal.Bytes;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.ProducerOptions;
@@ -15,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -39,7 +39,7 @@ final class ProducerLink {
     private final ProducerOptions options;
     private final Consumer<Undelivered<Bytes>> undelivered;
     private final LinkedHashMap<Long, OutgoingChannel> channels = new LinkedHashMap<>();
-    private @Nullable CompletableFuture<byte[]> response;
+    private @Nullable Asked<ChannelExchange.Credits> response;
     private boolean asked;
     private boolean failed;
     private boolean unannounced = true;
@@ -106,19 +106,19 @@ final class ProducerLink {
 
     /** Takes the response of the open exchange if it has arrived. */
     void receive(long now) {
-        CompletableFuture<byte[]> ended = response;
+        Asked<ChannelExchange.Credits> ended = response;
         if (ended == null || !ended.isDone()) {
             return;
         }
         response = null;
         asked = true;
-        failed = ended.isCompletedExceptionally();
-        if (failed) {
+        ChannelExchange.Credits credits = ended.now().answer().orElse(null);
+        failed = credits == null;
+        if (credits == null) {
             return;
         }
         heardAt = now;
         Set<Long> gone = new TreeSet<>(channels.keySet());
-        ChannelExchange.Credits credits = Objects.requireNonNull(ChannelExchange.Credits.CODEC.decode(ended.join()));
         for (ChannelExchange.Credit last :
                 Objects.requireNonNullElse(credits.ended(), List.<ChannelExchange.Credit>of())) {
             Optional.ofNullable(channels.get(last.subscriber())).ifPresent(channel -> channel.onCredit(last, now));
@@ -151,9 +151,8 @@ final class ProducerLink {
         backoff = urgent ? BACKOFF.first() : BACKOFF.next(backoff);
         unannounced = false;
         sentAt = now;
-        response = node.requests()
-                .send(peer, ChannelExchange.TOPIC, ChannelExchange.CODEC.encode(request.apply(parts())), TIMEOUT);
-        var unused = response.whenComplete((body, failure) -> onResponse.run());
+        response = ChannelExchange.QUESTION.ask(node.requests(), peer, request.apply(parts()), TIMEOUT);
+        var _ = response.response().whenComplete((_, _) -> onResponse.run());
         return IDLE_NANOS;
     }
 

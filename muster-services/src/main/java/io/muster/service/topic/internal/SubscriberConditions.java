@@ -6,9 +6,9 @@ import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.OverloadedException;
-import io.muster.codec.TypeCodec;
 import io.muster.config.CountLimits;
 import io.muster.config.CountLimits.Limit;
+import io.muster.question.Question;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.UserFailures;
@@ -32,14 +32,13 @@ import java.util.function.Predicate;
  * polls the members for their numbers. Thread-safe.
  */
 final class SubscriberConditions {
-    private static final String REQUEST_TOPIC = "muster-topics-subscribers";
+    private static final Question<Counts, Counts> SUBSCRIBERS = new Question<>(
+            "muster-topics-subscribers", ServiceCodecs.body(Counts.class), ServiceCodecs.body(Counts.class));
     private static final Limit OPEN =
             new Limit("conditions on subscribers", 1000, false, "cancel the futures that are not needed");
 
     /** The subscribers of one node by topic. In a request, the numbers are zero. */
-    record Counts(SortedMap<String, Integer> byTopic) {
-        static final TypeCodec<Counts> CODEC = ServiceCodecs.of(Counts.class);
-    }
+    record Counts(SortedMap<String, Integer> byTopic) {}
 
     private record Condition(
             String topic, Predicate<? super Member> nodes, IntPredicate met, CompletableFuture<List<Member>> future) {}
@@ -53,15 +52,11 @@ final class SubscriberConditions {
         this.hub = hub;
         this.node = node;
         CountLimits.of(node).watch(OPEN, open::size);
-        node.requests().serve(REQUEST_TOPIC, body -> {
-            SortedMap<String, Integer> counts = new TreeMap<>(decode(body));
-            counts.replaceAll((topic, zero) -> (int) hub.subscribers(topic).count());
-            return CompletableFuture.completedFuture(Counts.CODEC.encode(new Counts(counts)));
+        SUBSCRIBERS.serve(node.requests(), wanted -> {
+            SortedMap<String, Integer> counts = new TreeMap<>(wanted.byTopic);
+            counts.replaceAll((topic, _) -> (int) hub.subscribers(topic).count());
+            return new Counts(counts);
         });
-    }
-
-    private static SortedMap<String, Integer> decode(byte[] body) {
-        return Objects.requireNonNull(Counts.CODEC.decode(body)).byTopic;
     }
 
     Conditions.Count on(String topic, Predicate<? super Member> nodes) {
@@ -106,7 +101,7 @@ final class SubscriberConditions {
         }
         SortedMap<String, Integer> topics = new TreeMap<>();
         current.forEach(condition -> topics.put(condition.topic, 0));
-        Map<Member, Map<String, Integer>> counts = ask(Counts.CODEC.encode(new Counts(topics)));
+        Map<Member, Map<String, Integer>> counts = ask(new Counts(topics));
         current.forEach(condition -> check(condition, counts));
     }
 
@@ -135,18 +130,14 @@ final class SubscriberConditions {
         }
     }
 
-    private Map<Member, Map<String, Integer>> ask(byte[] request) {
-        Map<Member, CompletableFuture<byte[]>> responses = new LinkedHashMap<>();
-        hub.members().values().stream()
-                .filter(member -> member.state() != Member.State.UNREACHABLE)
-                .forEach(member ->
-                        responses.put(member, node.requests().send(member.id(), REQUEST_TOPIC, request, Driver.IDLE)));
+    private Map<Member, Map<String, Integer>> ask(Counts wanted) {
+        Map<String, Member> members = new LinkedHashMap<>(hub.members());
+        members.values().removeIf(member -> member.state() == Member.State.UNREACHABLE);
+        var asked = SUBSCRIBERS.askAll(node.requests(), members.keySet(), wanted, Driver.IDLE);
         Map<Member, Map<String, Integer>> counts = new LinkedHashMap<>();
-        responses.forEach((member, response) -> {
-            if (Waits.doneUninterruptibly(node.host(), response, Driver.IDLE) && !response.isCompletedExceptionally()) {
-                counts.put(member, decode(response.join()));
-            }
-        });
+        Waits.replies(node.host(), asked, Driver.IDLE)
+                .answers()
+                .forEach((id, answer) -> counts.put(members.get(id), answer.byTopic));
         return counts;
     }
 

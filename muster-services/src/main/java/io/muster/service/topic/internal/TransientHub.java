@@ -5,10 +5,12 @@ import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
-import io.muster.codec.TypeCodec;
 import io.muster.codes.ServiceCodes;
 import io.muster.config.CountLimits;
 import io.muster.config.CountLimits.Limit;
+import io.muster.question.Body;
+import io.muster.question.Empty;
+import io.muster.question.Question;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
@@ -25,7 +27,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes the messages of transient topics to the other members and to this node's subscribers. Thread-safe. */
 final class TransientHub {
-    static final String REQUEST_TOPIC = "muster-topics";
+    static final Question<Batch, Empty> DELIVER =
+            new Question<>("muster-topics", ServiceCodecs.body(Batch.class), Body.EMPTY);
 
     /** How often producers and conditions look for subscribers. */
     static final Duration PERIOD = Duration.ofMillis(250);
@@ -61,9 +63,7 @@ final class TransientHub {
     }
 
     /** The body of a request. A Muster version without streams neither sends nor reads {@code from}. */
-    record Batch(List<Message> messages, @Nullable String from) {
-        static final TypeCodec<Batch> CODEC = ServiceCodecs.of(Batch.class);
-    }
+    record Batch(List<Message> messages, @Nullable String from) {}
 
     private record Ended(TransientSubscriber<?> subscriber, long at) {}
 
@@ -101,12 +101,11 @@ final class TransientHub {
         limits.watchEach(OF_TOPIC, () -> subscribers.stream()
                 .collect(Collectors.toMap(TransientSubscriber::topic, each -> 1, Integer::sum)));
         // These request handlers are never removed; they end with the node.
-        node.requests().serve(REQUEST_TOPIC, body -> {
-            Batch batch = Objects.requireNonNull(Batch.CODEC.decode(body));
+        DELIVER.serve(node.requests(), batch -> {
             batch.messages.forEach(message -> deliver(batch.from, message));
-            return CompletableFuture.completedFuture(new byte[0]);
+            return Empty.VALUE;
         });
-        node.requests().serve(ChannelExchange.TOPIC, body -> CompletableFuture.completedFuture(exchange(body)));
+        ChannelExchange.QUESTION.serve(node.requests(), this::exchange);
     }
 
     MusterNode node() {
@@ -252,8 +251,7 @@ final class TransientHub {
         subscribers(message.topic()).forEach(subscriber -> subscriber.offer(from, message));
     }
 
-    private byte[] exchange(byte[] body) {
-        ChannelExchange request = Objects.requireNonNull(ChannelExchange.CODEC.decode(body));
+    private ChannelExchange.Credits exchange(ChannelExchange request) {
         Map<Long, ChannelExchange.Part> parts = new HashMap<>();
         request.parts().forEach(part -> parts.put(part.subscriber(), part));
         List<ChannelExchange.Credit> open = subscribers(request.topic())
@@ -267,11 +265,11 @@ final class TransientHub {
                     .filter(Objects::nonNull)
                     .toList();
         }
-        return ChannelExchange.Credits.CODEC.encode(new ChannelExchange.Credits(
+        return new ChannelExchange.Credits(
                 open,
                 gone.stream()
                         .flatMap(each -> each.subscriber.lastCredit(request).stream())
-                        .toList()));
+                        .toList());
     }
 
     List<ChannelStatus> channels() {

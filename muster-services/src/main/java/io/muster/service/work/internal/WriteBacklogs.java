@@ -2,6 +2,9 @@ package io.muster.service.work.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterNode;
+import io.muster.question.Asked;
+import io.muster.question.Body;
+import io.muster.question.Question;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.PendingStarts;
@@ -16,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -38,22 +40,20 @@ final class WriteBacklogs implements PendingStarts {
     void add(String group, ChangeSource source, StartReceiver receiver) {
         if (!node.config().client()) {
             onStop.add(source.relayStarts(node, node.group(group), receiver, stalls));
-            node.requests().serve(topic(group), body -> {
-                String[] wanted = new String(body, StandardCharsets.UTF_8).split("/", 2);
+            holdsStart(group).serveAsync(node.requests(), execution -> {
+                String[] wanted = execution.split("/", 2);
                 byte[] prefix = RequestedStart.prefix(wanted[1]);
                 return node.group(group)
-                        .readAsync(
-                                Consistency.LINEARIZABLE,
-                                Driver.IDLE,
-                                () -> new byte[source.holdsStart(wanted[0], prefix) ? 1 : 0]);
+                        .readAsync(Consistency.LINEARIZABLE, Driver.IDLE, () -> source.holdsStart(wanted[0], prefix));
             });
         }
         sources.put(group, source);
     }
 
-    private static String topic(String group) {
+    private static Question<String, Boolean> holdsStart(String group) {
         // The name of a group may be too long for a topic of requests.
-        return TOPIC + Long.toHexString(Bytes.hash64(group.getBytes(StandardCharsets.UTF_8)));
+        String topic = TOPIC + Long.toHexString(Bytes.hash64(group.getBytes(StandardCharsets.UTF_8)));
+        return new Question<>(topic, Body.TEXT, Body.FLAG);
     }
 
     @Override
@@ -70,10 +70,8 @@ final class WriteBacklogs implements PendingStarts {
         if (leader == null) {
             return true;
         }
-        CompletableFuture<Boolean> answer = node.requests()
-                .send(leader, topic(group), execution.getBytes(StandardCharsets.UTF_8), Driver.IDLE)
-                .handle((bytes, failure) -> failure != null || bytes.length > 0);
-        return !Waits.doneUninterruptibly(node.host(), answer, Driver.IDLE) || answer.join();
+        Asked<Boolean> asked = holdsStart(group).ask(node.requests(), leader, execution, Driver.IDLE);
+        return Waits.reply(node.host(), asked, Driver.IDLE).answer().orElse(true);
     }
 
     @Override

@@ -1,0 +1,6 @@
+package io.muster.question;
+
+/** The type of a question or an answer that has no content. */
+public enum Empty {
+    VALUE
+}
