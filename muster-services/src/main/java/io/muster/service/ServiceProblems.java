@@ -2,10 +2,9 @@ package io.muster.service;
 
 import io.muster.MusterNode;
 import io.muster.service.backup.internal.BackupSchedule;
-import io.muster.service.entity.internal.EntityModule;
 import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.StartChecks;
 import io.muster.service.internal.problems.Findings;
-import io.muster.service.internal.problems.HeapKeeper;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.internal.problems.ProblemSource;
@@ -28,22 +27,11 @@ record ServiceProblems(Services services, boolean schedulesBackups) {
                                 Stream.<ProblemSource>of(this::findTasks))
                         .toList();
         Optional<AlertWebhook> poster = alerts.filter(AlertWebhook::postsProblems);
-        ProblemMonitor monitor = ProblemMonitor.start(node, poster.isPresent(), this::unready, sources);
+        StartChecks checks = services.unwrap(Builds.class).checks();
+        ProblemMonitor monitor =
+                ProblemMonitor.start(node, poster.isPresent(), () -> checks.unready(services.draining()), sources);
         poster.ifPresent(webhook -> webhook.watch(monitor, node.host()));
         return monitor;
-    }
-
-    private Optional<String> unready() {
-        if (services.draining()) {
-            return Optional.of("the node is stopping");
-        }
-        return HeapKeeper.unready(services.node())
-                .or(() -> services.unwrap(Builds.class).unready())
-                .or(() -> services.runs(Service.ENTITIES)
-                        ? services.unwrap(EntityModule.class).unready()
-                        : Optional.empty())
-                .or(() ->
-                        services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty());
     }
 
     private void findTasks(Findings findings) {

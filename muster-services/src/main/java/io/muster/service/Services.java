@@ -24,6 +24,7 @@ import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkGate;
 import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.StartChecks;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.problems.HeapKeeper;
 import io.muster.service.internal.problems.ProblemMonitor;
@@ -114,6 +115,7 @@ public final class Services implements AutoCloseable {
         this.sql = new JdbcSteps(ServiceKeys.externalName(config), database);
         this.closedWorkflows = new ClosedStore(config);
         contexts.useTransactions(database::inTransaction);
+        stalls.waiting().builds().checks().add(StartChecks.Kind.HEAP, () -> HeapKeeper.tooSmall(node()));
         for (Service service : services) {
             modules.computeIfAbsent(service, this::create);
         }

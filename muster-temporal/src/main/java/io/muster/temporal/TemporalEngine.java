@@ -96,11 +96,6 @@ final class TemporalEngine implements WorkflowEngine {
     }
 
     @Override
-    public Optional<String> unready() {
-        return workers.unready();
-    }
-
-    @Override
     public void drain(Duration grace) {
         workers.drain(grace);
     }

@@ -5,6 +5,7 @@ import io.muster.ServiceException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.builds.StartChecks;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.workflow.WorkflowMismatch;
@@ -76,17 +77,18 @@ final class Workers implements WorkflowRun.Listener {
         this.driver = new Driver(node.host(), "muster-temporal");
         this.notBefore = node.host().nanoTime();
         this.verification = new CodeVerification(node.config(), catalog, "temporal");
+        catalog.checks().add(StartChecks.Kind.EXTERNAL_WORKFLOWS, this::failure);
     }
 
     void start() {
         driver.start(this::step);
     }
 
-    Optional<String> unready() {
+    private Optional<String> failure() {
         // An outage of Temporal must not take the nodes out of service. Their workers wait instead.
         return factory != null || (unreachable && !verification.hasFailed())
                 ? Optional.empty()
-                : verification.unready();
+                : verification.failure();
     }
 
     private Duration step() {

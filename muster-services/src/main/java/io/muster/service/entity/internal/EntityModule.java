@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -189,12 +188,6 @@ public final class EntityModule implements ServiceModule, ProblemSource {
     /** Sends a stored tell, once for each idempotency key. */
     public void deliver(StoredTell tell, String idempotencyKey) {
         tell.send(Objects.requireNonNull(service, "the entities have not started"), idempotencyKey);
-    }
-
-    /** Returns why a changed shard group keeps this node unready, or empty. */
-    public Optional<String> unready() {
-        EntityService started = service;
-        return started == null ? Optional.empty() : started.moved().unready();
     }
 
     /** Ends the search for moved entities. The shard module has already ended the workers. */

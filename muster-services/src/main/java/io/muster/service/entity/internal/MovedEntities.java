@@ -18,6 +18,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.StartChecks;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.status.AbandonedGroups;
@@ -84,6 +85,7 @@ final class MovedEntities {
         this.builds = builds;
         this.abandoned = AbandonedGroups.of(node);
         this.driver = Driver.forUserCode(node.host(), "muster-entity-groups");
+        builds.checks().add(StartChecks.Kind.MOVED_ENTITIES, this::failure);
     }
 
     /** Starts the search for a type, unless no other shard group can hold its entities. */
@@ -118,7 +120,7 @@ final class MovedEntities {
     }
 
     /** Returns why this node is not ready, with the remedy, or empty. */
-    Optional<String> unready() {
+    private Optional<String> failure() {
         return open.values().stream()
                 .flatMap(search -> Stream.ofNullable(
                         search.tried.isDone()

@@ -56,6 +56,7 @@ public final class Builds {
     private static final Definition MORE_ANSWERS = new Definition(0, "answers of the members", 0, List.of());
 
     private final BuildHistory history = new BuildHistory();
+    private final StartChecks checks = new StartChecks();
 
     /** The definitions that precede the start. Writes need the jobs while the node replays its log. */
     private final List<Runnable> early = new ArrayList<>();
@@ -118,6 +119,8 @@ public final class Builds {
                 new RetypedPlaces(node, history),
                 new ValueTrial(node, history, this::hasCaughtUp, since));
         nextCatchUp = node.host().nanoTime();
+        checks.add(StartChecks.Kind.STORED_TYPES, now.places()::failure);
+        checks.add(StartChecks.Kind.STORED_VALUES, now.values()::failure);
         synchronized (early) {
             started = now;
             early.forEach(Runnable::run);
@@ -243,10 +246,9 @@ public final class Builds {
         return !history.writtenTypes(Definition.storedTypes(place, "")).isEmpty();
     }
 
-    /** Returns why a changed class keeps this node unready, or empty. */
-    public Optional<String> unready() {
-        Started now = started;
-        return now == null ? Optional.empty() : now.places().unready().or(now.values()::unready);
+    /** Returns the checks that this node's build must pass before the node is ready. */
+    public StartChecks checks() {
+        return checks;
     }
 
     /**

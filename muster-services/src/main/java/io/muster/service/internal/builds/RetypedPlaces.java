@@ -152,7 +152,7 @@ final class RetypedPlaces {
     }
 
     /** Returns why this node is not ready, with the remedy, or empty. */
-    Optional<String> unready() {
+    Optional<String> failure() {
         return conflicts.values().stream()
                 .map(conflict -> ServiceCodes.VALUE_OF_NEWER_BUILD + " this build cannot read " + conflict.place()
                         + ", because it changes " + conflict.change()

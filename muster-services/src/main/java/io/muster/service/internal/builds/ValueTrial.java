@@ -285,7 +285,7 @@ final class ValueTrial {
     }
 
     /** Returns why this node is not ready, with the remedy, or empty. */
-    Optional<String> unready() {
+    Optional<String> failure() {
         return open.values().stream()
                 .flatMap(subject -> Stream.ofNullable(
                         isPending(subject)

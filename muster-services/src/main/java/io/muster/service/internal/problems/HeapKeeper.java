@@ -63,7 +63,7 @@ public final class HeapKeeper implements ProblemSource {
     }
 
     /** Returns why a node must stay unready, which stops a rollout that has lowered its heap too far. */
-    public static Optional<String> unready(MusterNode node) {
+    public static Optional<String> tooSmall(MusterNode node) {
         return HeapBudget.of(node)
                 .tooSmall()
                 .map(own -> ServiceCodes.HEAP_TOO_SMALL + " the stored data fills this node's heap of "

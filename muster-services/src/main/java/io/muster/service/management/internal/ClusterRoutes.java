@@ -10,6 +10,7 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.backup.internal.BackupDownload;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.builds.Builds;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.operations.Declaration;
 import io.muster.service.internal.operations.Operation;
@@ -123,7 +124,7 @@ final class ClusterRoutes {
                 .filter(group -> !group.ready())
                 .findFirst()
                 .map(group -> group.reason() + " (group " + group.group() + ")")
-                .or(() -> Probes.unverified(services));
+                .or(() -> services.unwrap(Builds.class).checks().unready(false));
         List<String> running = Stream.of(Service.values())
                 .filter(services::runs)
                 .map(service -> service.name().toLowerCase(Locale.ROOT))

@@ -7,11 +7,8 @@ import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.codes.ServiceCodes;
 import io.muster.inspect.ReplicaAccess;
-import io.muster.service.Service;
 import io.muster.service.Services;
-import io.muster.service.entity.internal.EntityModule;
 import io.muster.service.internal.builds.Builds;
-import io.muster.service.internal.problems.HeapKeeper;
 import io.muster.status.ProbeRules;
 import io.muster.status.Redaction;
 import io.muster.status.StatusReport;
@@ -37,17 +34,7 @@ public final class Probes {
 
     /** Returns why a service keeps its node unready, or empty. */
     public static Optional<String> unready(Services services) {
-        return services.draining() ? Optional.of("the node is stopping") : unverified(services);
-    }
-
-    static Optional<String> unverified(Services services) {
-        return HeapKeeper.unready(services.node())
-                .or(() -> services.unwrap(Builds.class).unready())
-                .or(() -> services.runs(Service.ENTITIES)
-                        ? services.unwrap(EntityModule.class).unready()
-                        : Optional.empty())
-                .or(() ->
-                        services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty());
+        return services.unwrap(Builds.class).checks().unready(services.draining());
     }
 
     /** Answers a request for an absolute path. */

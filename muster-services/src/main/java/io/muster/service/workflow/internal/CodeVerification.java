@@ -102,7 +102,7 @@ public final class CodeVerification {
     }
 
     /** Returns why this node is not ready, or empty. */
-    public Optional<String> unready() {
+    public Optional<String> failure() {
         return pending().isEmpty() ? Optional.empty() : Optional.of(Objects.requireNonNullElse(mismatch, PENDING));
     }
 }

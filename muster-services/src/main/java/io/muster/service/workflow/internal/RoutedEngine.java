@@ -122,11 +122,6 @@ final class RoutedEngine implements WorkflowEngine {
     }
 
     @Override
-    public Optional<String> unready() {
-        return builtIn.unready().or(external::unready);
-    }
-
-    @Override
     public void drain(Duration grace) {
         external.drain(grace);
     }

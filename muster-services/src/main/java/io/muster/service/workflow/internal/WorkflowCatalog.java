@@ -13,6 +13,7 @@ import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.UserValues;
 import io.muster.service.internal.WriteScope;
 import io.muster.service.internal.builds.Definition;
+import io.muster.service.internal.builds.StartChecks;
 import io.muster.service.internal.builds.WaitingWork;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.ActivityOptions;
@@ -86,6 +87,11 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     /** Returns the tracker of the work that waits because this node's build cannot run it. */
     public WaitingWork waiting() {
         return waiting;
+    }
+
+    /** Returns the start checks of this node, to which each engine adds the verification of the workflows. */
+    public StartChecks checks() {
+        return waiting.builds().checks();
     }
 
     /** Returns a secret for an execution on an external engine. */

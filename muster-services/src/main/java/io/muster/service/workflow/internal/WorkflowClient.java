@@ -306,7 +306,9 @@ public final class WorkflowClient implements Workflows {
 
     @Override
     public Optional<String> unready() {
-        return started().engine().unready();
+        // Before the start, no engine has added its check.
+        var _ = started();
+        return catalog.checks().ofWorkflows();
     }
 
     /** Returns an object that starts and signals executions with values given as JSON. */

@@ -197,9 +197,6 @@ public interface WorkflowEngine {
     /** Replays the open executions that this node's replicas hold, without effects and without a leader. */
     default void replayLocally(OpenWork.Listener listener) {}
 
-    /** Returns why this node must not report that it is ready, or empty. */
-    Optional<String> unready();
-
     /** Stops the engine's own workers, which get {@code grace} to finish. Callers can still use the engine. */
     default void drain(Duration grace) {}
 

@@ -275,11 +275,6 @@ public final class JournalEngine implements WorkflowEngine {
     }
 
     @Override
-    public Optional<String> unready() {
-        return verifier.unready();
-    }
-
-    @Override
     public void stop() {
         verifier.stop();
     }

@@ -6,6 +6,7 @@ import io.muster.MusterNode;
 import io.muster.release.OpenWork;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.builds.StartChecks;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.WorkflowMismatch;
@@ -56,6 +57,7 @@ public final class Verifier {
         this.verification = new CodeVerification(node.config(), engine.catalog(), "journal");
         this.driver = Driver.forUserCode(host, "muster-workflow-verify");
         this.notBefore = host.nanoTime();
+        engine.catalog().checks().add(StartChecks.Kind.WORKFLOWS, verification::failure);
     }
 
     void start() {
@@ -75,10 +77,6 @@ public final class Verifier {
             Waits.done(host, verdict, Driver.IDLE);
         }
         return verification.admits(type);
-    }
-
-    Optional<String> unready() {
-        return verification.unready();
     }
 
     private Duration step() {
