@@ -154,6 +154,11 @@
   <subpackage name="bytecode">
     <allow pkg="io.muster.bytecode"/>
   </subpackage>
+  <subpackage name="internal">
+    <allow class="io.muster.apply.NodeClock"/>
+    <allow pkg="io.muster.(spi|inspect|status)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster" exact-match="true"/>
+  </subpackage>
   <subpackage name="question">
     <allow class="io.muster.codec.TypeCodec"/>
     <allow pkg="io.muster" exact-match="true"/>
@@ -335,7 +340,7 @@
 
   <!-- The services see the API, the ports and the codec of the node. PackageCirclesTest forbids cycles among them. -->
   <subpackage name="service">
-    <allow pkg="io.muster.question"/>
+    <allow pkg="io.muster.(internal|question)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.auth"/>
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read|codec|release|inspect|status)" regex="true" exact-match="true"/>
@@ -346,7 +351,6 @@
     <allow class="io.muster.apply.JsonRollbacks"/>
     <allow pkg="io.muster.options"/>
     <allow class="io.muster.apply.IdempotencyKeys"/>
-    <allow class="io.muster.apply.KeySizes"/>
     <allow class="io.muster.apply.RefusingHandler"/>
     <allow class="io.muster.apply.ReleasedKeys"/>
     <allow class="io.muster.apply.NodeClock"/>
@@ -368,7 +372,7 @@
     <allow pkg="com.google.protobuf"/>
     <allow pkg="io.muster" exact-match="true"/>
     <disallow pkg="io.muster.service.workflow.internal.journal"/>
-    <allow class="io.muster.status.CopyPause"/>
+    <allow pkg="io.muster.internal"/>
     <allow pkg="io.muster.(codec|temporal\.spi|service\.(internal|workflow))" regex="true"/>
   </subpackage>
 
@@ -386,7 +390,7 @@
     <allow class="io.muster.apply.WorkSource"/>
     <allow class="io.muster.apply.JsonRollbacks"/>
     <allow pkg="io.muster.options"/>
-    <allow class="io.muster.apply.RefusedIds"/>
+    <allow pkg="io.muster.internal"/>
     <allow class="io.muster.apply.WriteLookup"/>
     <allow class="io.muster.apply.BulkFormat"/>
     <!-- The bean code reaches the services and their bindings only through the interface Addon. -->

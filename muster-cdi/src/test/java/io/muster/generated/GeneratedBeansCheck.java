@@ -10,7 +10,7 @@ import io.muster.cdi.Warnings;
 import io.muster.cdi.extension.MusterExtension;
 import io.muster.generated.Program.Mistake;
 import io.muster.inspect.History;
-import io.muster.inspect.ReplicaAccess;
+import io.muster.internal.NodeInternals;
 import io.muster.lite.LiteExtension;
 import io.muster.testing.Sim;
 import io.muster.testing.scale.SeedRange;
@@ -255,8 +255,8 @@ abstract class GeneratedBeansCheck {
 
     /** Rewinds on the node that has the whole log. A refusal is allowed, but a change of any later answer is not. */
     private static void rewind(Sim sim) {
-        History history = ReplicaAccess.of(sim.bean("n3", Cluster.class).administration())
-                .orElseThrow()
+        History history = NodeInternals.of(sim.bean("n3", Cluster.class).telemetry())
+                .replicas()
                 .history();
         try {
             history.rewind(

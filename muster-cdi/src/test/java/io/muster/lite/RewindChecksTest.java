@@ -10,7 +10,7 @@ import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
 import io.muster.cdi.Replicated;
 import io.muster.inspect.History;
-import io.muster.inspect.ReplicaAccess;
+import io.muster.internal.NodeInternals;
 import io.muster.lite.RewindBeans.Refused;
 import java.time.Duration;
 import java.util.List;
@@ -48,8 +48,8 @@ class RewindChecksTest {
             container.get(RewindBeans.OwnsPart.class).write();
             container.get(RewindBeans.OwnsProduct.class).write();
             container.get(RewindBeans.ReadsShared.class).write(RewindBeans.Size.LARGE);
-            History history = ReplicaAccess.of(container.get(Cluster.class).administration())
-                    .orElseThrow()
+            History history = NodeInternals.of(container.get(Cluster.class).telemetry())
+                    .replicas()
                     .history();
             assertAll(Stream.of(classes)
                     .filter(type -> type.isAnnotationPresent(Replicated.class))

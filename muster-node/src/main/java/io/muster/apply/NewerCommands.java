@@ -5,12 +5,6 @@ package io.muster.apply;
  * once every member has announced this build's format number. Implementations are thread-safe.
  */
 public interface NewerCommands {
-    /** Tells the services when the log takes such commands. A node's telemetry implements it. */
-    interface Source {
-        /** Returns whether every member has announced this build's format number to this node. */
-        boolean isUpgraded();
-    }
-
     /** Returns whether {@link #isNewer} can be true, so that other groups need not decode their writes. */
     boolean hasNewer();
 

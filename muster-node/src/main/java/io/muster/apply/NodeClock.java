@@ -2,7 +2,7 @@ package io.muster.apply;
 
 import java.util.Map;
 
-/** What the services know of their node's time. The node's {@code SystemTasks} implement it. Thread-safe. */
+/** What the services know of their node's time. Thread-safe. */
 public interface NodeClock {
     /** How far a time must be ahead of the clock to count as wrong. Ordinary skew causes less. */
     long WRONG_MILLIS = 60_000;

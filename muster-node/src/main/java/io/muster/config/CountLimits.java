@@ -1,6 +1,5 @@
 package io.muster.config;
 
-import io.muster.MusterNode;
 import io.muster.codes.ServiceCodes;
 import java.util.Comparator;
 import java.util.List;
@@ -37,17 +36,6 @@ public final class CountLimits {
             return ServiceCodes.COUNT_NEAR_LIMIT + " " + LISTED_PERCENT + " % or more of the " + max + " " + name
                     + " are in use: " + remedy;
         }
-    }
-
-    /** Gives the services their node's limits. A node's telemetry implements it. */
-    public interface Source {
-        /** Returns the limits. */
-        CountLimits countLimits();
-    }
-
-    /** Returns the limits of a node. */
-    public static CountLimits of(MusterNode node) {
-        return node.telemetry() instanceof Source source ? source.countLimits() : new CountLimits();
     }
 
     /** Sets the source of a count. It is called on any thread that may wait. */

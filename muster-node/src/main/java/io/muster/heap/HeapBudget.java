@@ -1,7 +1,6 @@
 package io.muster.heap;
 
 import io.muster.MusterConfig;
-import io.muster.MusterNode;
 import io.muster.config.RuntimeKeys;
 import io.muster.scope.AcceptedWork;
 import java.util.LinkedHashMap;
@@ -105,12 +104,6 @@ public final class HeapBudget {
         }
     }
 
-    /** Gives the services their node's budget. A node's telemetry implements it. */
-    public interface Source {
-        /** Returns the budget. */
-        HeapBudget heapBudget();
-    }
-
     /** Creates a budget that plans its buffers for a heap of the given size. */
     public HeapBudget(long heap, HeapMeter meter) {
         this.heap = heap;
@@ -120,13 +113,6 @@ public final class HeapBudget {
     /** Creates the budget of a node. */
     public HeapBudget(MusterConfig config, HeapMeter meter) {
         this(config.get(RuntimeKeys.HEAP).orElseGet(meter::max), meter);
-    }
-
-    /** Returns the budget of a node. */
-    public static HeapBudget of(MusterNode node) {
-        return node.telemetry() instanceof Source source
-                ? source.heapBudget()
-                : new HeapBudget(node.config(), new JvmHeap());
     }
 
     /** Returns the heap for which this node sizes its buffers, and its limits of keys and rate limiters. */

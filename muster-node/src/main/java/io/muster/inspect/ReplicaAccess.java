@@ -1,12 +1,10 @@
 package io.muster.inspect;
 
-import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.codec.view.StateObject;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Reads the replicas of one node. Thread-safe. */
@@ -29,15 +27,4 @@ public interface ReplicaAccess {
      * @param query receives the objects that hold the state, and the index of the last entry that they include
      */
     <T> T read(String group, Consistency level, Duration timeout, BiFunction<List<StateObject>, Long, T> query);
-
-    /** Returns the replica access of a node's {@code Administration}, or empty if that is a test double. */
-    static Optional<ReplicaAccess> of(Administration administration) {
-        return administration instanceof Provider provider ? Optional.of(provider.replicas()) : Optional.empty();
-    }
-
-    /** The administration of a real node. */
-    interface Provider {
-        /** Returns the access to the node's replicas. */
-        ReplicaAccess replicas();
-    }
 }

@@ -25,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -52,9 +51,6 @@ final class MetricsCollector {
         keys.cover(() -> parts.groups().values().stream()
                 .map(group -> group.state().keys())
                 .toList());
-        context.metrics().telemetry().measureKeys(name -> Optional.ofNullable(
-                        parts.groups().get(name))
-                .map(group -> group.state().keys()));
         gauges.put("muster_idempotency_budget_bytes", keys::maxBytes);
         gauges.put(
                 "muster_idempotency_used_bytes",

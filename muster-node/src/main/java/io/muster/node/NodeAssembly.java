@@ -3,6 +3,7 @@ package io.muster.node;
 import io.muster.DeploymentRejectedException;
 import io.muster.Host;
 import io.muster.MusterConfig;
+import io.muster.NotReadyException;
 import io.muster.StorageException;
 import io.muster.apply.TypedStateMachine;
 import io.muster.codes.ConfigCodes;
@@ -11,6 +12,7 @@ import io.muster.config.ClusterKeys;
 import io.muster.config.ClusterName;
 import io.muster.config.StorageKeys;
 import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.node.bootstrap.AutoRepair;
 import io.muster.node.bootstrap.BootstrapHandshake;
 import io.muster.node.bootstrap.ClusterFormation;
@@ -21,6 +23,7 @@ import io.muster.node.bootstrap.StartupPhase;
 import io.muster.node.call.LockedSection;
 import io.muster.node.client.GroupView;
 import io.muster.node.client.Watches;
+import io.muster.node.clock.ServiceClock;
 import io.muster.node.events.EventHub;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.NodeHost;
@@ -47,6 +50,7 @@ import io.muster.spi.PeerExtensions;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import io.muster.spi.Telemetry;
+import io.muster.status.AbandonedGroups;
 import io.muster.status.CopyPause;
 import io.muster.transport.HandshakePolicy;
 import io.muster.transport.Transport;
@@ -61,6 +65,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -88,9 +93,13 @@ public final class NodeAssembly {
     private final NodeRequests requests = new NodeRequests();
     private final EventHub events;
     private final NodeNetwork network;
+    private final CopyPause pause = new CopyPause();
+    private final ServiceClock clock;
     private final NodeHost host;
     private final NodeWiring wiring;
     private final Map<String, Watches> watches = new LinkedHashMap<>();
+    private volatile AbandonedGroups abandoned = AbandonedGroups.NONE;
+    private volatile @Nullable StartingNode starting;
     private boolean movedAside;
     private @Nullable StagedBackup restoring;
 
@@ -118,7 +127,7 @@ public final class NodeAssembly {
             Storage storageProvider,
             PeerExtensions peers) {
         this.config = config;
-        this.metrics = new NodeMetrics(config, new HeapBudget(config, environment.heap(config)));
+        this.metrics = new NodeMetrics(config, new HeapBudget(config, environment.heap(config)), this::internals);
         this.handlers = new LinkedHashMap<>(handlers);
         this.catalog = kinds.isEmpty() ? null : new GroupCatalog();
         if (catalog != null) {
@@ -130,15 +139,31 @@ public final class NodeAssembly {
         this.network = new NodeNetwork(config, schema, environment, random, peers, container);
         this.events = new EventHub(environment, container);
         ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
-        this.host = new NodeHost(environment, classLoader, container, () -> LockedSection.forbid("a wait"));
+        this.clock = new ServiceClock(environment);
+        NodePort port = new NodePort(metrics, environment, pause, clock, () -> abandoned, this::opened, this::notReady);
+        this.host = new NodeHost(
+                environment, classLoader, container, () -> LockedSection.forbid("a wait"), clock.groupTimes(), port);
         this.wiring = new NodeWiring(
                 config,
                 environment,
                 random,
                 new NodeWiring.Application(this.handlers, kinds, catalog, classLoader, container),
-                new NodeWiring.Shared(network, host, requests, events, metrics, watches));
-        GroupView starting = () -> NodeCodes.NOT_READY + " this node is starting";
-        this.handlers.keySet().forEach(name -> watches.put(name, new Watches(name, config, environment, starting)));
+                new NodeWiring.Shared(network, host, requests, events, metrics, pause, watches));
+        GroupView view = () -> NodeCodes.NOT_READY + " this node is starting";
+        this.handlers.keySet().forEach(name -> watches.put(name, new Watches(name, config, environment, view)));
+    }
+
+    private NodeInternals internals() {
+        return NodeInternals.of(host);
+    }
+
+    private Optional<NodePort.Opened> opened() {
+        return wiring.opened();
+    }
+
+    /** Returns the refusal of the {@link StartingNode}. Only such a node can be reached before it is wired. */
+    private NotReadyException notReady() {
+        return Objects.requireNonNull(starting).notReady(null);
     }
 
     MusterConfig config() {
@@ -286,7 +311,9 @@ public final class NodeAssembly {
 
     private RunningNode waiting(HandshakePolicy policy, Function<Transport, StartupPhase> startupPhase) {
         Transport transport = network.open(ClusterId.UNKNOWN, List.of(), policy, 0);
-        return new StartingNode(this, transport, startupPhase.apply(transport)).begin();
+        StartingNode node = new StartingNode(this, transport, startupPhase.apply(transport));
+        starting = node;
+        return node.begin();
     }
 
     /**
@@ -363,10 +390,9 @@ public final class NodeAssembly {
                 MovedState build = new MovedState(config, storage, outlines, handlers, ids);
                 peerAdmission.comparePlaces(build.places(), build::checkAgainst);
             }
-                CopyPause pause = metrics.telemetry().copyPause();
             pause.identify(RestoredCluster.resumeCode(storage.cluster()), config.get(StorageKeys.RESTORE_RESUME));
             peerAdmission.peerRegistry().share(pause);
-            host.use(peerAdmission.clockGuard().clock());
+            clock.use(peerAdmission.clockGuard().clock());
             List<ClusterId> givenUp = new RestoredCluster(config, InitialVoters.named(config))
                     .abandoned(storage.cluster(), ForcedRecovery.givenUp(storage.identity()));
             Transport transport = network.open(
@@ -400,7 +426,7 @@ public final class NodeAssembly {
         }
         new OrphanedGroups(storage, ids.values(), createsGroups())
                 .settle(config.storage().retired(), ids.keySet());
-        metrics.telemetry().use(places.abandoned());
+        abandoned = places.abandoned();
         return new StoredDataCheck(config, storage, outlines, expendable).check(handlers, ids);
     }
 

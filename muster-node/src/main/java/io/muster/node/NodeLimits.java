@@ -15,7 +15,7 @@ final class NodeLimits {
     private NodeLimits() {}
 
     static void watch(NodeComponents parts) {
-        CountLimits limits = parts.context().metrics().telemetry().countLimits();
+        CountLimits limits = parts.context().metrics().limits();
         limits.watch(
                 new Limit("members", Membership.MEMBERS_MAX, true, "remove members, or run some as clients"),
                 () -> parts.context().knownMembers().members().size());

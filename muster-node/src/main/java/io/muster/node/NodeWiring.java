@@ -66,13 +66,13 @@ import io.muster.node.storage.NodeStorage;
 import io.muster.node.telemetry.NodeHealth;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.node.telemetry.NodeMetrics;
-import io.muster.node.telemetry.NodeTelemetry;
 import io.muster.node.threads.ContainerContext;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.node.threads.NodeThreads;
 import io.muster.node.voiding.FailedWrites;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
+import io.muster.status.CopyPause;
 import io.muster.transport.Transport;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
@@ -81,6 +81,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -111,6 +112,7 @@ final class NodeWiring {
             NodeRequests requests,
             EventHub events,
             NodeMetrics metrics,
+            CopyPause pause,
             Map<String, Watches> watches) {}
 
     private final MusterConfig config;
@@ -122,6 +124,7 @@ final class NodeWiring {
     private final KnownMembers knownMembers = new KnownMembers();
     private final CallLimiter admission;
     private final TickClock clock;
+    private volatile NodePort.@Nullable Opened opened;
 
     NodeWiring(
             MusterConfig config,
@@ -136,6 +139,11 @@ final class NodeWiring {
         this.shared = shared;
         this.admission = new CallLimiter(config.limits(), environment);
         this.clock = new TickClock(environment.nanoTime(), config.timing(), environment.skipsIdleTicks());
+    }
+
+    /** Returns the parts of the node, once {@link #wire} has created them. */
+    Optional<NodePort.Opened> opened() {
+        return Optional.ofNullable(opened);
     }
 
     /**
@@ -198,6 +206,7 @@ final class NodeWiring {
         MembershipRequests members = new MembershipRequests(parts, new ShardMover(parts, directory));
         var administration =
                 new Administrator(parts, members, snapshots, shared.events, history, adoption, failedWrites);
+        opened = new NodePort.Opened(parts, administration);
         var temporaryMembers = new TemporaryMembers(parts, shared.requests, shared.host, members::removeTemporary);
         temporaryMembers.start();
         var shutdown = new ThreadShutdown(parts, threads, metadata, builds, storage.release());
@@ -209,11 +218,9 @@ final class NodeWiring {
 
     private void watchLimits(NodeComponents parts, NodeSupervisor supervisor) {
         NodeLimits.watch(parts);
-        NodeTelemetry telemetry = parts.context().metrics().telemetry();
-        telemetry.upgradedWhen(() -> parts.context().peerAdmission().olderMember() == null);
         if (!config.client() && !config.membership().witness()) {
             supervisor.watch(new HeapMonitor(
-                    config.node().id(), environment, shared.requests, new NodeTopology(parts), telemetry));
+                    config.node().id(), environment, shared.requests, new NodeTopology(parts), shared.metrics));
         }
     }
 
@@ -285,7 +292,7 @@ final class NodeWiring {
     private void launch(NodeComponents parts, NodeThreads threads, NodeStorage storage, Runnable first) {
         parts.loop().offer(new LoopRequest.Run(first));
         shared.network.warnAboutPeers(names(knownMembers));
-        health.report(shared.metrics.telemetry().copyPause());
+        health.report(shared.pause);
         String warning = ForcedRecovery.warning(storage.identity());
         if (warning != null) {
             health.warning(warning);

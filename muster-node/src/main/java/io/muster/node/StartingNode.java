@@ -12,11 +12,9 @@ import io.muster.Group;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
-import io.muster.OverloadedException;
 import io.muster.Requests;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
-import io.muster.apply.RefusedIds;
 import io.muster.codes.NodeCodes;
 import io.muster.duty.Duty;
 import io.muster.duty.WakeSignal;
@@ -155,7 +153,7 @@ final class StartingNode implements RunningNode {
                         .toList();
     }
 
-    private NotReadyException notReady(@Nullable CommandId id) {
+    NotReadyException notReady(@Nullable CommandId id) {
         Phase phase = failure != null ? Phase.HALTED : closing ? Phase.STOPPED : Phase.STARTING;
         return new NotReadyException(phase, failure != null ? String.valueOf(failure) : missing, id);
     }
@@ -384,7 +382,7 @@ final class StartingNode implements RunningNode {
     }
 
     /** A group handle that refuses calls until the node runs, and then delegates to the real group. */
-    private final class PendingGroup implements Group, RefusedIds {
+    private final class PendingGroup implements Group {
         private final String name;
         private final @Nullable ClientSession session;
 
@@ -415,11 +413,6 @@ final class StartingNode implements RunningNode {
         @Override
         public CommandId newCommand() {
             return real().newCommand();
-        }
-
-        @Override
-        public OverloadedException exchangeId(CommandId used, OverloadedException refusal) {
-            return real() instanceof RefusedIds ids ? ids.exchangeId(used, refusal) : refusal;
         }
 
         @Override

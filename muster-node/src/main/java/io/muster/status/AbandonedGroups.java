@@ -1,6 +1,5 @@
 package io.muster.status;
 
-import io.muster.MusterNode;
 import java.util.function.Predicate;
 
 /**
@@ -12,15 +11,4 @@ import java.util.function.Predicate;
 public record AbandonedGroups(Predicate<String> names, boolean ofServices) {
     /** The value for a node that runs all its stored groups. */
     public static final AbandonedGroups NONE = new AbandonedGroups(name -> false, false);
-
-    /** Gives the services the abandoned groups of their node. A node's telemetry implements it. */
-    public interface Source {
-        /** Returns the groups that the node found at its start. */
-        AbandonedGroups abandonedGroups();
-    }
-
-    /** Returns the abandoned groups of a node. */
-    public static AbandonedGroups of(MusterNode node) {
-        return node.telemetry() instanceof Source source ? source.abandonedGroups() : NONE;
-    }
 }

@@ -1,6 +1,5 @@
 package io.muster.status;
 
-import io.muster.MusterNode;
 import io.muster.codes.NodeCodes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,17 +17,6 @@ public final class CopyPause {
     private volatile boolean resumeWanted;
     private volatile boolean hasWork;
     private volatile String code = "";
-
-    /** Gives the services their node's pause. A node's telemetry implements it. */
-    public interface Source {
-        /** Returns the pause. */
-        CopyPause copyPause();
-    }
-
-    /** Returns the pause of a node. */
-    public static CopyPause of(MusterNode node) {
-        return node.telemetry() instanceof Source source ? source.copyPause() : new CopyPause();
-    }
 
     /** Returns whether work must wait. */
     public boolean isPaused() {

@@ -6,7 +6,7 @@ import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.inspect.Erasure;
-import io.muster.inspect.ReplicaAccess;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.Waits;
 import io.muster.service.topic.TopicStatus;
@@ -66,10 +66,8 @@ record RetainedValues(Services services) {
 
     private boolean hasBacklog(String group) {
         try {
-            return ReplicaAccess.of(services.node().administration())
-                    .filter(replicas ->
-                            replicas.history().codeOf(group) instanceof ChangeSource source && source.holdsAny())
-                    .isPresent();
+            return NodeInternals.of(services.node()).replicas().history().codeOf(group) instanceof ChangeSource source
+                    && source.holdsAny();
         } catch (ServiceException noLocalBeans) {
             return false;
         }

@@ -1,6 +1,7 @@
 package io.muster.service;
 
 import io.muster.MusterNode;
+import io.muster.internal.NodeInternals;
 import io.muster.service.backup.internal.BackupSchedule;
 import io.muster.service.internal.builds.Builds;
 import io.muster.service.internal.builds.StartChecks;
@@ -9,7 +10,6 @@ import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.schedule.TaskStatus;
-import io.muster.status.CopyPause;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -35,7 +35,7 @@ record ServiceProblems(Services services, boolean schedulesBackups) {
     }
 
     private void findTasks(Findings findings) {
-        if (services.runs(Service.LOCKS) && !CopyPause.of(services.node()).isPaused()) {
+        if (services.runs(Service.LOCKS) && !NodeInternals.of(services.node()).pause().isPaused()) {
             findings.add("tasks", () -> services.tasks().notRunning().stream()
                     .map(task -> kindOf(task)
                             .inCluster(

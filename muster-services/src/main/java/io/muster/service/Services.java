@@ -10,6 +10,7 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.config.ClusterName;
 import io.muster.config.JdkModules;
+import io.muster.internal.NodeInternals;
 import io.muster.service.backup.internal.BackupSchedule;
 import io.muster.service.backup.internal.ClusterErasure;
 import io.muster.service.backup.internal.CopyResumption;
@@ -54,7 +55,6 @@ import io.muster.service.workflow.internal.journal.state.ClosedStore;
 import io.muster.spi.BackupTarget;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.ContextCarrier;
-import io.muster.status.CopyPause;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -247,7 +247,7 @@ public final class Services implements AutoCloseable {
         new CopyResumption(running).serve();
         own.serve();
         if (runs(Service.LOCKS) || runsShards()) {
-            CopyPause.of(running).onWork();
+            NodeInternals.of(running).pause().onWork();
         }
         if (runs(Service.LOCKS)) {
             tasks().addGauges(running.telemetry());

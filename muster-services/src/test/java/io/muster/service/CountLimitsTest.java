@@ -10,6 +10,7 @@ import io.muster.OverloadedException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.Packer;
 import io.muster.config.CountLimits;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
@@ -125,7 +126,7 @@ class CountLimitsTest {
                         + " subscribers, subscribers of a topic",
                 String.join(
                         ", ",
-                        CountLimits.of(services.node()).all().stream()
+                        NodeInternals.of(services.node()).limits().all().stream()
                                 .map(CountLimits.Limit::name)
                                 .toList()));
     }

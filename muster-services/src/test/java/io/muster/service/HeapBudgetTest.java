@@ -14,7 +14,7 @@ import io.muster.StateMachine;
 import io.muster.WriteOptions;
 import io.muster.apply.TypedStateMachine;
 import io.muster.config.ClientIds;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.scope.OwnKeys;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
@@ -374,7 +374,7 @@ class HeapBudgetTest {
         assertEquals(30, reports());
         assertEquals(0, topic("payments").status().firstOffset());
         assertEquals(0, topic("small").status().firstOffset());
-        assertTrue(HeapBudget.of(sim.node("n1")).counted() < 6_720_000);
+        assertTrue(NodeInternals.of(sim.node("n1")).heap().counted() < 6_720_000);
         sim.converge();
     }
 

@@ -10,7 +10,7 @@ import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
-import io.muster.apply.KeySizes;
+import io.muster.internal.NodeInternals;
 import io.muster.service.collection.ReplicatedQueue;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.topic.DurableTopic;
@@ -137,7 +137,7 @@ class RequestKeyTest extends KeyedFixture {
     }
 
     private boolean holdsTopicKey(String key) throws Exception {
-        return ((KeySizes) cluster.on("n1").node().telemetry())
+        return NodeInternals.of(cluster.on("n1").node())
                 .holdsKey("muster-topics", keyed(key, RequestKey::first));
     }
 

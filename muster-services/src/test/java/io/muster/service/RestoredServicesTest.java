@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.DataDirectory;
 import io.muster.MusterNode;
 import io.muster.Preset;
+import io.muster.internal.NodeInternals;
 import io.muster.service.collection.ReplicatedRef;
 import io.muster.service.lock.Held;
 import io.muster.service.schedule.Misfire;
@@ -14,7 +15,6 @@ import io.muster.service.schedule.Schedule;
 import io.muster.service.topic.Subscription;
 import io.muster.service.topic.internal.ChangeSource;
 import io.muster.service.topic.internal.TopicModule;
-import io.muster.status.CopyPause;
 import io.muster.testing.scale.Timeouts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -62,7 +62,7 @@ class RestoredServicesTest {
                 Service.COLLECTIONS,
                 Service.TOPICS);
         ((TopicModule) services.topics()).relay(MusterNode.DEFAULT_GROUP, source);
-        var unused = CopyPause.of(services.node()).resume();
+        var unused = NodeInternals.of(services.node()).pause().resume();
         return services;
     }
 

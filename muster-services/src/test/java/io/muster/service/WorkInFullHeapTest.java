@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.job.JobOptions;
@@ -108,7 +109,7 @@ class WorkInFullHeapTest {
     }
 
     private HeapBudget budget() {
-        return HeapBudget.of(node().node());
+        return NodeInternals.of(node().node()).heap();
     }
 
     private void run(int seconds) {

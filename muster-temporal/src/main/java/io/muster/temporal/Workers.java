@@ -2,6 +2,7 @@ package io.muster.temporal;
 
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
@@ -17,7 +18,6 @@ import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.ListCursors;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowEngine;
-import io.muster.status.CopyPause;
 import io.temporal.api.history.v1.History;
 import io.temporal.api.workflowservice.v1.DescribeNamespaceRequest;
 import io.temporal.common.WorkflowExecutionHistory;
@@ -97,7 +97,7 @@ final class Workers implements WorkflowRun.Listener {
             return Driver.IDLE;
         }
         // A node that has not joined its cluster cannot know whether that is a paused copy.
-        boolean paused = CopyPause.of(node).isPaused();
+        boolean paused = NodeInternals.of(node).pause().isPaused();
         if (node.glance(node.groups().getFirst()).lastIndex() == 0
                 || catalog.held()
                 || catalog.names().isEmpty()

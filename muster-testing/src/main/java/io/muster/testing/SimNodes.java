@@ -3,10 +3,10 @@ package io.muster.testing;
 import io.muster.MusterNode;
 import io.muster.config.ClientIds;
 import io.muster.config.StorageKeys;
+import io.muster.internal.NodeInternals;
 import io.muster.node.backup.format.BackupManifest;
 import io.muster.platform.ThreadClock;
 import io.muster.spi.CommandHandler;
-import io.muster.status.CopyPause;
 import io.muster.testing.host.PlainMachine;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
@@ -183,7 +183,7 @@ public final class SimNodes implements AutoCloseable {
         started.put(ClientIds.nameOf(id), node);
         if (node.config().node().clusterName().equals(restoredName)
                 && node.config().get(StorageKeys.RESTORE_RESUME).isEmpty()) {
-            var unused = CopyPause.of(node).resume();
+            var unused = NodeInternals.of(node).pause().resume();
         }
         onStart.accept(node);
     }

@@ -25,9 +25,8 @@ import io.muster.cdi.extension.routing.CallerSessions;
 import io.muster.cdi.extension.validation.checks.LocalValueCheck;
 import io.muster.cdi.extension.validation.flow.ReadAnalysis;
 import io.muster.config.ClusterName;
+import io.muster.internal.NodeInternals;
 import io.muster.spi.CommandHandler;
-import io.muster.spi.Telemetry;
-import io.muster.status.LatencySource;
 import jakarta.enterprise.context.spi.Contextual;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.AnnotatedType;
@@ -211,7 +210,7 @@ public final class MusterLifecycle {
             throw new IllegalStateException("TestNode.reset() cannot reset this node, because " + refusal);
         }
         BeanManager container = Objects.requireNonNull(startedIn);
-        Telemetry telemetry = node().telemetry();
+        NodeInternals previous = NodeInternals.of(node());
         Thread thread = Thread.currentThread();
         ClassLoader outer = thread.getContextClassLoader();
         thread.setContextClassLoader(application);
@@ -222,7 +221,7 @@ public final class MusterLifecycle {
             sessions.clear();
             services.renew();
             startNode(container);
-            ((LatencySource) node().telemetry()).takeOver((LatencySource) telemetry);
+            NodeInternals.of(node()).takeOver(previous);
             node().groups().forEach(group -> node().awaitLeader(
                             group, deployment.config().calls().writeTimeout()));
             replay.run();

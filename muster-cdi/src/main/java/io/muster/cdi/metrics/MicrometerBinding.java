@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.muster.cdi.Cluster;
-import io.muster.status.LatencySource;
+import io.muster.internal.NodeInternals;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -60,9 +60,7 @@ public class MicrometerBinding {
                     cluster,
                     (name, value) -> name.isOfHistogram() ? addHistogram(registry, name) : add(registry, name, value));
             mirror.refresh();
-            if (cluster.telemetry() instanceof LatencySource source) {
-                source.observeLatencies(this::record);
-            }
+            NodeInternals.of(cluster.telemetry()).observeLatencies(this::record);
         } catch (RuntimeException | LinkageError e) {
             LOG.log(Level.WARNING, "cannot publish all metrics through Micrometer", e);
         }

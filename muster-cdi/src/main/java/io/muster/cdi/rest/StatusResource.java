@@ -4,7 +4,7 @@ import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.cdi.Cluster;
-import io.muster.inspect.ReplicaAccess;
+import io.muster.internal.NodeInternals;
 import io.muster.json.Json;
 import io.muster.status.StatusReport;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -67,12 +67,11 @@ public class StatusResource {
     }
 
     private String json(String group) {
-        Administration administration = cluster.administration();
-        // Anyone may call this resource, so it must not hash a large state.
-        ClusterStatus status = ReplicaAccess.of(administration)
-                .map(replicas -> replicas.boundedStatus(group))
-                .orElseGet(() -> cluster.status(group));
-        return json(status, administration.release(status.group()));
+        // Anyone may call this resource, so it must not hash a large state. A test double of Cluster has no state.
+        ClusterStatus status = cluster.telemetry() instanceof NodeInternals.Carrier node
+                ? node.internals().replicas().boundedStatus(group)
+                : cluster.status(group);
+        return json(status, cluster.administration().release(status.group()));
     }
 
     static String json(ClusterStatus status, Optional<Administration.ReleaseStatus> release) {

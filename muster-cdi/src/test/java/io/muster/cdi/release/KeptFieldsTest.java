@@ -8,10 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Consistency;
 import io.muster.Dropped;
+import io.muster.cdi.Cluster;
 import io.muster.cdi.Migrate;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
-import io.muster.inspect.ReplicaAccess;
+import io.muster.internal.NodeInternals;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -256,8 +257,8 @@ class KeptFieldsTest {
     }
 
     private long digest() {
-        return ReplicaAccess.of(cluster.administration(1))
-                .orElseThrow()
+        return NodeInternals.of(cluster.on(1, Cluster.class).telemetry())
+                .replicas()
                 .read(
                         BeanCluster.GROUP,
                         Consistency.LINEARIZABLE,

@@ -17,7 +17,7 @@ import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.inspect.History;
 import io.muster.inspect.Inspectable;
-import io.muster.inspect.ReplicaAccess;
+import io.muster.internal.NodeInternals;
 import io.muster.service.job.Jobs;
 import io.muster.testing.Sim;
 import jakarta.annotation.PostConstruct;
@@ -127,7 +127,7 @@ class RewoundBeansTest {
     }
 
     private static History history(Cluster cluster) {
-        return ReplicaAccess.of(cluster.administration()).orElseThrow().history();
+        return NodeInternals.of(cluster.telemetry()).replicas().history();
     }
 
     private static List<String> membersAt(History history, long index) {

@@ -27,7 +27,7 @@ import java.util.SortedMap;
 import java.util.function.ObjLongConsumer;
 
 /** Implements {@link Administration} by passing each operation to the class that does it, on the caller's thread. */
-public final class Administrator implements Administration, ReplicaAccess.Provider, Erasure {
+public final class Administrator implements Administration, Erasure {
     private final NodeComponents parts;
     private final GroupRegistrar registrar;
     private final ShardMover mover;
@@ -151,7 +151,7 @@ public final class Administrator implements Administration, ReplicaAccess.Provid
         return new ReplicaInspection(new BackupCall(parts, timeout), group).state(prefix, limit);
     }
 
-    @Override
+    /** Returns the access to the replicas of this node. */
     public ReplicaAccess replicas() {
         return replicas;
     }

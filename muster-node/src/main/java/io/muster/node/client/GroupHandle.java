@@ -16,7 +16,6 @@ import io.muster.Subscriber;
 import io.muster.WriteOptions;
 import io.muster.apply.BulkFormat;
 import io.muster.apply.Envelope;
-import io.muster.apply.RefusedIds;
 import io.muster.apply.TypedStateMachine;
 import io.muster.apply.UrgentCommands;
 import io.muster.config.RuntimeKeys;
@@ -61,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It encodes and checks a call on the caller's thread and passes it to the event loop.
  */
-public final class GroupHandle implements Group, RefusedIds {
+public final class GroupHandle implements Group {
     /** How long a caller waits beyond its deadline, in case the event loop is stuck and does not fail the call. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
@@ -348,7 +347,7 @@ public final class GroupHandle implements Group, RefusedIds {
         return new Submitted(named.id, refusal);
     }
 
-    @Override
+    /** See {@link io.muster.internal.NodeInternals#exchangeId}. */
     public OverloadedException exchangeId(CommandId used, OverloadedException refusal) {
         NodeSession current = sessions.current();
         return current.id == used.session() ? exchangeId(current, used, refusal) : refusal;

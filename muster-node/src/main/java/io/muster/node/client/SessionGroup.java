@@ -6,10 +6,8 @@ import io.muster.CommandId;
 import io.muster.CommandResult;
 import io.muster.Consistency;
 import io.muster.Group;
-import io.muster.OverloadedException;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
-import io.muster.apply.RefusedIds;
 import io.muster.apply.TypedStateMachine;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.read.ClientSession;
@@ -25,7 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A group bound to a client session, which records the index that each call has seen. */
-final class SessionGroup implements Group, RefusedIds {
+final class SessionGroup implements Group {
     private static final UUID UNKNOWN = new UUID(0, 0);
 
     private final GroupHandle group;
@@ -89,11 +87,6 @@ final class SessionGroup implements Group, RefusedIds {
     @Override
     public CommandId newCommand() {
         return group.newCommand();
-    }
-
-    @Override
-    public OverloadedException exchangeId(CommandId used, OverloadedException refusal) {
-        return group.exchangeId(used, refusal);
     }
 
     @Override

@@ -1,15 +1,13 @@
 package io.muster.node.groups;
 
 import io.muster.Host;
-import io.muster.apply.NodeClock;
+import io.muster.internal.NodeInternals;
 import io.muster.node.clock.GroupTimes;
-import io.muster.node.clock.TrustedClock;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.node.threads.ContainerContext;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.node.threads.PooledRepeater;
 import io.muster.node.threads.SystemThreads;
-import io.muster.platform.SecretSource;
 import io.muster.spi.Repeater;
 import io.muster.spi.SystemTasks;
 import java.lang.System.Logger;
@@ -17,13 +15,11 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +33,7 @@ public final class NodeHost implements Host {
     private final Runnable beforeWait;
     private final GroupTimes groupTimes;
     private final SystemTasks system = new OwnTasks();
-    private final AtomicInteger acceptances = new AtomicInteger();
-    private volatile TrustedClock trusted;
+    private final NodeInternals internals;
 
     /**
      * Creates the {@link Host} through which code on a node starts tasks, waits and reads the time.
@@ -51,18 +46,15 @@ public final class NodeHost implements Host {
             NodeEnvironment environment,
             @Nullable ClassLoader classLoader,
             ContainerContext context,
-            Runnable beforeWait) {
+            Runnable beforeWait,
+            GroupTimes groupTimes,
+            NodeInternals internals) {
         this.context = context;
         this.environment = environment;
         this.classLoader = classLoader;
         this.beforeWait = beforeWait;
-        this.trusted = new TrustedClock(environment, Duration.ZERO, Duration.ZERO);
-        this.groupTimes = new GroupTimes(() -> Instant.ofEpochMilli(trusted.agreed()), environment::nanoTime);
-    }
-
-    /** Replaces the plain wall clock by the one with which this node stamps entries. */
-    public void use(TrustedClock clock) {
-        trusted = clock;
+        this.groupTimes = groupTimes;
+        this.internals = internals;
     }
 
     NodeEnvironment environment() {
@@ -130,45 +122,10 @@ public final class NodeHost implements Host {
      * Runs Muster's internal tasks on the {@link SystemThreads} if the environment uses them, and otherwise like
      * application tasks.
      */
-    private final class OwnTasks implements SystemTasks, NodeClock, SecretSource {
+    private final class OwnTasks implements SystemTasks, NodeInternals.Carrier {
         @Override
-        public byte[] newSecret() {
-            byte[] secret = new byte[32];
-            environment.random().nextBytes(secret);
-            return secret;
-        }
-
-        @Override
-        public long timeOfDay() {
-            return trusted.agreed();
-        }
-
-        @Override
-        public long lead() {
-            long now = timeOfDay();
-            return groupTimes.ofServices(now) - now;
-        }
-
-        @Override
-        public long ignoredStep() {
-            return trusted.ignoredStep();
-        }
-
-        @Override
-        public Map<String, Long> groupsAhead() {
-            return groupTimes.unaccepted();
-        }
-
-        @Override
-        public void accept() {
-            trusted.accept();
-            groupTimes.accept();
-            acceptances.incrementAndGet();
-        }
-
-        @Override
-        public int acceptances() {
-            return acceptances.get();
+        public NodeInternals internals() {
+            return internals;
         }
 
         @Override

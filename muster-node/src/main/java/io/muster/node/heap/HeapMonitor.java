@@ -5,10 +5,11 @@ import io.muster.duty.ConfinedTo;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapReport;
 import io.muster.heap.HeapUsage;
-import io.muster.node.telemetry.NodeTelemetry;
+import io.muster.node.telemetry.NodeMetrics;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.question.Body;
 import io.muster.question.Question;
+import io.muster.spi.Telemetry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -98,14 +99,15 @@ public final class HeapMonitor {
 
     /** Creates the monitor of a member that stores state, and begins to answer its peers. */
     public HeapMonitor(
-            String self, NodeEnvironment environment, Requests requests, Topology topology, NodeTelemetry telemetry) {
+            String self, NodeEnvironment environment, Requests requests, Topology topology, NodeMetrics metrics) {
         this.self = self;
-        this.budget = telemetry.heapBudget();
+        this.budget = metrics.heapBudget();
         this.environment = environment;
         this.requests = requests;
         this.topology = topology;
         LongAdder measurements = new LongAdder();
         LongAccumulator longest = new LongAccumulator(Math::max, 0);
+        Telemetry telemetry = metrics.telemetry();
         telemetry.gauge("muster_heap_measurements", measurements::sum);
         telemetry.gauge("muster_heap_measurement_max_millis", () -> TimeUnit.NANOSECONDS.toMillis(longest.get()));
         this.gauge = new HeapGauge(budget, environment, nanos -> {

@@ -133,7 +133,7 @@ public final class NodeHistory implements History {
             local.handle().read(Consistency.LINEARIZABLE, timeout, () -> true);
         }
         return run(rewinds, timeout, allowance -> {
-            HeapBudget heap = access.ports().metrics().telemetry().heapBudget();
+            HeapBudget heap = access.ports().metrics().heapBudget();
             allowance.guardHeap(heap);
             Rebuild rebuild = new Rebuild(
                     new Timeline(source.log, source.archive, allowance), source.builds, outlines, heap, index, time);

@@ -66,7 +66,7 @@ final class ReleasedGroup extends GroupAccess {
     }
 
     HeapBudget heap() {
-        return node().metrics().telemetry().heapBudget();
+        return node().metrics().heapBudget();
     }
 
     OutcomeFile outcomes() {

@@ -5,9 +5,11 @@ import io.muster.MusterConfig;
 import io.muster.Outcome;
 import io.muster.apply.KeyBudget;
 import io.muster.codec.CopyBudget;
+import io.muster.config.CountLimits;
 import io.muster.config.RuntimeKeys;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.JvmHeap;
+import io.muster.internal.NodeInternals;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -15,6 +17,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /** The counters of one node, by their published names. Thread-safe. */
 public final class NodeMetrics {
@@ -41,34 +44,41 @@ public final class NodeMetrics {
     private volatile long diskFree = -1;
     private volatile StorageObserver observer = StorageObserver.NONE;
 
+    private final CountLimits limits = new CountLimits();
+    private final HeapBudget heap;
     private final NodeTelemetry telemetry;
     private final KeyBudget keyBudget;
     private final CopyBudget copyBudget;
 
-    /** Creates metrics with the tracing of writes disabled. */
+    /** Creates metrics that belong to no node, with the tracing of writes disabled. */
     public NodeMetrics() {
-        this(new NodeTelemetry("", 0), new KeyBudget(Long.MAX_VALUE, 0), new HeapBudget(Long.MAX_VALUE, new JvmHeap()));
+        this("", 0, new KeyBudget(Long.MAX_VALUE, 0), new HeapBudget(Long.MAX_VALUE, new JvmHeap()), () -> {
+            throw new IllegalStateException("these metrics belong to no node");
+        });
     }
 
-    public NodeMetrics(MusterConfig config, HeapBudget heap) {
-        this(
-                new NodeTelemetry(config.node().id(), config.get(RuntimeKeys.TRACING_SAMPLE_EVERY)),
-                new KeyBudget(config, heap),
-                heap);
+    /** Creates the metrics of a node. {@code port} is not called before the node's construction has ended. */
+    public NodeMetrics(MusterConfig config, HeapBudget heap, Supplier<NodeInternals> port) {
+        this(config.node().id(), config.get(RuntimeKeys.TRACING_SAMPLE_EVERY), new KeyBudget(config, heap), heap, port);
     }
 
-    private NodeMetrics(NodeTelemetry telemetry, KeyBudget keyBudget, HeapBudget heap) {
+    private NodeMetrics(
+            String node, long sampleEvery, KeyBudget keyBudget, HeapBudget heap, Supplier<NodeInternals> port) {
         this.copyBudget = new CopyBudget(heap.copies()).within(heap::admitsCopies);
         this.keyBudget = keyBudget;
-        this.telemetry = telemetry;
-        telemetry.share(heap);
+        this.telemetry = new NodeTelemetry(node, sampleEvery, limits, port);
+        this.heap = heap;
         for (Consistency level : Consistency.values()) {
             reads.put(level, new LongAdder());
         }
     }
 
     public HeapBudget heapBudget() {
-        return telemetry.heapBudget();
+        return heap;
+    }
+
+    public CountLimits limits() {
+        return limits;
     }
 
     /** Returns the node's heap budget for idempotency keys. */

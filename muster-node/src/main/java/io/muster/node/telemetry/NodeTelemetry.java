@@ -3,20 +3,13 @@ package io.muster.node.telemetry;
 import io.muster.CommandId;
 import io.muster.NotReadyException;
 import io.muster.apply.Envelope;
-import io.muster.apply.IdempotencyKeys;
-import io.muster.apply.KeySizes;
 import io.muster.apply.MalformedEnvelopeException;
-import io.muster.apply.NewerCommands;
-import io.muster.apply.WriteLookup;
 import io.muster.config.CountLimits;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.spi.Telemetry;
 import io.muster.spi.Tracer;
-import io.muster.status.AbandonedGroups;
-import io.muster.status.CopyPause;
-import io.muster.status.LatencySource;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -27,8 +20,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -42,22 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exporters and gauges are application code. Their first failure is logged, and none reaches the node's threads.
  */
-public final class NodeTelemetry
-        implements Telemetry,
-                CountLimits.Source,
-                KeySizes,
-                LatencySource,
-                HeapBudget.Source,
-                CopyPause.Source,
-                AbandonedGroups.Source,
-                NewerCommands.Source {
-    private volatile Function<String, Optional<IdempotencyKeys>> keys = group -> Optional.empty();
-    private final CountLimits limits = new CountLimits();
-    private final CopyPause pause = new CopyPause();
-    private volatile @Nullable HeapBudget heap;
-    private volatile BooleanSupplier upgraded = () -> false;
-    private volatile AbandonedGroups abandoned = AbandonedGroups.NONE;
-
+public final class NodeTelemetry implements Telemetry, NodeInternals.Carrier {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final int ADDED_MAX = 10_000;
     private static final String LABEL = "[a-zA-Z_]\\w*=\"[^\"\\\\\\n]*\"";
@@ -73,14 +49,16 @@ public final class NodeTelemetry
     private final WriteParents parents = new WriteParents();
     private final String node;
     private final long sampleEvery;
+    private final Supplier<NodeInternals> internals;
     private volatile Tracer spans = Tracer.NONE;
     private volatile ObjLongConsumer<String> latencies = (name, micros) -> {};
 
     private volatile ObjLongConsumer<String> observer = (name, micros) -> {};
 
-    NodeTelemetry(String node, long sampleEvery) {
+    NodeTelemetry(String node, long sampleEvery, CountLimits limits, Supplier<NodeInternals> internals) {
         this.node = node;
         this.sampleEvery = sampleEvery;
+        this.internals = internals;
         limits.watch(new CountLimits.Limit("added metrics", ADDED_MAX, false, "use fewer label values"), this::added);
     }
 
@@ -170,14 +148,13 @@ public final class NodeTelemetry
         latencies = newLatencies;
     }
 
-    @Override
+    /** See {@link NodeInternals#observeLatencies}. */
     public void observeLatencies(ObjLongConsumer<String> newObserver) {
         observer = newObserver;
     }
 
-    @Override
-    public void takeOver(LatencySource previous) {
-        NodeTelemetry old = (NodeTelemetry) previous;
+    /** See {@link NodeInternals#takeOver}. */
+    public void takeOver(NodeTelemetry old) {
         export(old.spans, old.latencies);
         observer = old.observer;
         old.counters.keySet().removeIf(name -> name.startsWith("muster_"));
@@ -361,63 +338,8 @@ public final class NodeTelemetry
         }
     }
 
-    /** Sets the source of {@link #keyBytes}, once the groups exist. */
-    public void measureKeys(Function<String, Optional<IdempotencyKeys>> source) {
-        keys = source;
-    }
-
     @Override
-    public long keyBytes(String group) {
-        return keys.apply(group).map(table -> table.usage().bytes()).orElse(0L);
-    }
-
-    @Override
-    public boolean holdsKey(String group, String key) {
-        return keys.apply(group).filter(table -> table.contains(key)).isPresent();
-    }
-
-    @Override
-    public byte @Nullable [] resultOf(String group, String key) {
-        var table = keys.apply(group);
-        return table.isEmpty() ? null : WriteLookup.resultIn(table.get(), key);
-    }
-
-    void share(HeapBudget budget) {
-        heap = budget;
-    }
-
-    @Override
-    public HeapBudget heapBudget() {
-        return Objects.requireNonNull(heap);
-    }
-
-    /** Sets the test of {@link #isUpgraded}. */
-    public void upgradedWhen(BooleanSupplier test) {
-        upgraded = test;
-    }
-
-    @Override
-    public boolean isUpgraded() {
-        return upgraded.getAsBoolean();
-    }
-
-    @Override
-    public CountLimits countLimits() {
-        return limits;
-    }
-
-    @Override
-    public CopyPause copyPause() {
-        return pause;
-    }
-
-    /** Sets the groups that the node has found at its start, and that its build lacks. */
-    public void use(AbandonedGroups groups) {
-        abandoned = groups;
-    }
-
-    @Override
-    public AbandonedGroups abandonedGroups() {
-        return abandoned;
+    public NodeInternals internals() {
+        return internals.get();
     }
 }

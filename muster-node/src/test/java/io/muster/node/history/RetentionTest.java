@@ -11,8 +11,8 @@ import io.muster.StateMachine;
 import io.muster.WriteOptions;
 import io.muster.apply.TypedStateMachine;
 import io.muster.inspect.History;
-import io.muster.inspect.ReplicaAccess;
 import io.muster.inspect.Rewindable;
+import io.muster.internal.NodeInternals;
 import io.muster.log.LogDevice;
 import io.muster.node.fixture.Await;
 import io.muster.spi.CommandHandler;
@@ -118,7 +118,7 @@ class RetentionTest {
     }
 
     private static History history(MusterNode node) {
-        return ReplicaAccess.of(node.administration()).orElseThrow().history();
+        return NodeInternals.of(node).replicas().history();
     }
 
     private static long totalAt(MusterNode node, long index) {

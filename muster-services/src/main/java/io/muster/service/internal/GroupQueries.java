@@ -10,7 +10,7 @@ import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.RequestException;
 import io.muster.Requests;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.question.Asked;
 import io.muster.question.Question;
 import java.io.ByteArrayOutputStream;
@@ -342,7 +342,7 @@ public final class GroupQueries<S> {
         forgetOld();
         long bytes =
                 kept.values().stream().mapToLong(each -> each.bytes().size()).sum();
-        if (!kept.isEmpty() && bytes + result.size() > HeapBudget.of(node).buffer(KEPT_BYTES_MAX)) {
+        if (!kept.isEmpty() && bytes + result.size() > NodeInternals.of(node).heap().buffer(KEPT_BYTES_MAX)) {
             return new Refused("node '" + node.id() + "' is sending too many large results");
         }
         kept.put(++lastKept, new Kept(result, Waits.deadline(host, KEPT)));

@@ -2,6 +2,7 @@ package io.muster.service.internal;
 
 import io.muster.Host;
 import io.muster.apply.NodeClock;
+import io.muster.internal.NodeInternals;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -67,15 +68,13 @@ public final class LogClock {
         return host.system().logTime(timeOfDay(host));
     }
 
-    /** Returns the time of day by which the services work. Only the host of a node corrects its clock. */
+    /** Returns the time of day by which the services work. */
     public static Instant timeOfDay(Host host) {
-        return host.system() instanceof NodeClock clock
-                ? Instant.ofEpochMilli(clock.timeOfDay())
-                : host.clock().instant();
+        return Instant.ofEpochMilli(of(host).timeOfDay());
     }
 
     /** Returns the clock of a node. */
     public static NodeClock of(Host host) {
-        return (NodeClock) host.system();
+        return NodeInternals.of(host).clock();
     }
 }

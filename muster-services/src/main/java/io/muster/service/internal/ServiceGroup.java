@@ -11,8 +11,7 @@ import io.muster.NoQuorumException;
 import io.muster.Outcome;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
-import io.muster.apply.KeySizes;
-import io.muster.apply.NewerCommands;
+import io.muster.internal.NodeInternals;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -170,9 +169,9 @@ public final class ServiceGroup<C, R> {
         storedReplies = query;
     }
 
-    /** Returns the encoded reply under an idempotency key; see {@link KeySizes#resultOf}. */
+    /** Returns the encoded reply under an idempotency key; see {@link NodeInternals#resultOf}. */
     public static @Nullable Bytes localReply(MusterNode node, String group, String key) {
-        byte[] reply = node.telemetry() instanceof KeySizes keys ? keys.resultOf(group, key) : null;
+        byte[] reply = NodeInternals.of(node).resultOf(group, key);
         return reply == null ? null : Bytes.of(reply);
     }
 
@@ -196,11 +195,7 @@ public final class ServiceGroup<C, R> {
      * that level.
      */
     public void reachNewest(C command) {
-        if (state.hasNewer()
-                && state.isAtFloor()
-                && leadingTerm() > 0
-                && node.telemetry() instanceof NewerCommands.Source members
-                && members.isUpgraded()) {
+        if (state.hasNewer() && state.isAtFloor() && leadingTerm() > 0 && NodeInternals.of(node).isUpgraded()) {
             var unused = group.call(state.encodeAtNewest(command), defaults.withForward(false));
         }
     }

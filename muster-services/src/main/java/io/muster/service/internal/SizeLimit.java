@@ -2,6 +2,7 @@ package io.muster.service.internal;
 
 import io.muster.MusterNode;
 import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.spi.ConfigKey;
 import java.util.function.LongSupplier;
 
@@ -24,7 +25,7 @@ public final class SizeLimit {
         this.key = key.name();
         this.ceiling = node.config().get(key);
         this.byDefault = !node.config().beans().containsKey(key.name());
-        this.account = HeapBudget.of(node).open(kind, bytes);
+        this.account = NodeInternals.of(node).heap().open(kind, bytes);
     }
 
     /** Records how much of the size can be evicted. */

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.Preset;
+import io.muster.internal.NodeInternals;
 import io.muster.service.BelowFloor;
 import io.muster.service.Service;
 import io.muster.service.Services;
-import io.muster.status.CopyPause;
 import io.muster.testing.SimNodes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,7 +104,7 @@ class KeyWindowTest {
         try (Services restored = Services.start(node, Service.ENTITIES)) {
             services.put("n1", restored);
             register(restored);
-            var unused = CopyPause.of(restored.node()).resume();
+            var unused = NodeInternals.of(restored.node()).pause().resume();
             assertEquals(1, count("first"));
             assertEquals(2, count("second"));
         }

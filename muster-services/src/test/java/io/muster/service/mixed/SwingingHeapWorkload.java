@@ -3,7 +3,7 @@ package io.muster.service.mixed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.Services;
 import io.muster.service.job.JobOptions;
 import io.muster.service.topic.DurableTopic;
@@ -83,7 +83,7 @@ final class SwingingHeapWorkload implements Workload {
     @Override
     public void observe(MixedCluster cluster) {
         if (cluster.running().stream()
-                .anyMatch(node -> HeapBudget.of(cluster.sim().node(node)).isFull())) {
+                .anyMatch(node -> NodeInternals.of(cluster.sim().node(node)).heap().isFull())) {
             tally.count("swinging heap: full");
         }
     }

@@ -6,8 +6,8 @@ import io.muster.config.RuntimeKeys;
 import io.muster.duty.Duty;
 import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
-import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapMeter;
+import io.muster.internal.NodeInternals;
 import io.muster.log.LogDevice;
 import io.muster.log.LogFailedException;
 import io.muster.log.LogStore;
@@ -97,9 +97,7 @@ final class SimRun implements NodeEnvironment, StepObserver {
     public HeapMeter heap(MusterConfig config) {
         return new SimHeap(config.get(RuntimeKeys.HEAP).orElseGet(Runtime.getRuntime()::maxMemory), () -> {
             RunningNode known = running;
-            long counted = known != null && known.telemetry() instanceof HeapBudget.Source source
-                    ? source.heapBudget().counted()
-                    : 0;
+            long counted = known == null ? 0 : NodeInternals.of(known.host()).heap().counted();
             return counted + node.otherHeap();
         });
     }

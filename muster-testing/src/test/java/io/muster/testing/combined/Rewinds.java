@@ -2,8 +2,8 @@ package io.muster.testing.combined;
 
 import io.muster.Administration;
 import io.muster.MusterException;
-import io.muster.inspect.ReplicaAccess;
 import io.muster.inspect.Rewindable;
+import io.muster.node.admin.Administrator;
 import io.muster.spi.CommandHandler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,8 +67,8 @@ final class Rewinds {
         };
         boolean beforeSnapshot = write.index < run.cluster.status(id).snapshotIndex();
         run.coverage.observe(Mechanism.REWIND);
-        Position rebuilt = ReplicaAccess.of(admin)
-                .orElseThrow()
+        Position rebuilt = ((Administrator) admin)
+                .replicas()
                 .history()
                 .rewind(Cluster.GROUP, code, write.index, null, TIMEOUT, past -> copy.position());
         if (rebuilt.hash() != write.state.hash()) {

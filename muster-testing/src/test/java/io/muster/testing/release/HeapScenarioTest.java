@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ServiceException;
 import io.muster.inspect.History;
-import io.muster.inspect.ReplicaAccess;
 import io.muster.inspect.Rewindable;
 import io.muster.spi.CommandHandler;
 import java.time.Duration;
@@ -124,8 +123,7 @@ class HeapScenarioTest {
                 use.accept(new Journal(Build.A, STATE_BYTES));
             }
         };
-        return ReplicaAccess.of(cluster.administration(id))
-                .orElseThrow()
+        return cluster.replicas(id)
                 .history()
                 .rewind(JournalCluster.GROUP, code, History.LATEST, null, Duration.ofSeconds(30), past -> ((Journal)
                                 past.handler())

@@ -11,6 +11,8 @@ import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.WriteOptions;
+import io.muster.inspect.ReplicaAccess;
+import io.muster.internal.NodeInternals;
 import io.muster.read.ReadOptions;
 import io.muster.release.LocalRelease;
 import io.muster.release.ReleaseLedger;
@@ -169,6 +171,10 @@ final class JournalCluster implements AutoCloseable {
 
     Administration administration(String id) {
         return sim.node(id).administration();
+    }
+
+    ReplicaAccess replicas(String id) {
+        return NodeInternals.of(sim.node(id).host()).replicas();
     }
 
     /** Returns a node's release status, or null if it has none. */

@@ -8,7 +8,6 @@ import io.muster.CommandResult;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.inspect.History;
-import io.muster.inspect.ReplicaAccess;
 import io.muster.inspect.Rewindable;
 import io.muster.log.LogDevice;
 import io.muster.spi.CommandHandler;
@@ -70,7 +69,7 @@ class RewindScenarioTest {
     }
 
     private History history(String id) {
-        return ReplicaAccess.of(cluster.administration(id)).orElseThrow().history();
+        return cluster.replicas(id).history();
     }
 
     private long write(int count, String key) {

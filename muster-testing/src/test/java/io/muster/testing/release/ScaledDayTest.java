@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.AlreadyAppliedException;
 import io.muster.apply.NodeClock;
+import io.muster.internal.NodeInternals;
 import io.muster.testing.SimNodes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -135,9 +136,9 @@ class ScaledDayTest {
         writeAndRepeat();
         sim.ids().forEach(id -> sim.clockOffset(id, Duration.ZERO));
         sim.runFor(Duration.ofSeconds(3));
-        NodeClock clock = (NodeClock) sim.node("n1").host().system();
+        NodeClock clock = NodeInternals.of(sim.node("n1").host()).clock();
         assertEquals(1, clock.groupsAhead().size());
-        sim.ids().forEach(id -> ((NodeClock) sim.node(id).host().system()).accept());
+        sim.ids().forEach(id -> NodeInternals.of(sim.node(id).host()).clock().accept());
         writeAndRepeat();
         assertEquals(Map.of(), clock.groupsAhead());
     }

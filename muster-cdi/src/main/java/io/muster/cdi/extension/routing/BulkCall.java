@@ -45,7 +45,8 @@ record BulkCall(
         BulkResult<byte[]> results;
         try {
             try {
-                results = group.callAll(commit.commands(), commit.attempt.blockingOptions(group, commit.forwards()));
+                results = group.callAll(
+                        commit.commands(), commit.attempt.blockingOptions(router.node(), group, commit.forwards()));
             } catch (IdempotencyConflictException e) {
                 results = commit.split(router.replies().awaitFirst(group, commit.attempt, session, e), e);
             }
@@ -62,7 +63,7 @@ record BulkCall(
 
     private CompletableFuture<BulkResult<@Nullable Object>> submit(Commit commit) {
         try {
-            return group.submitAll(commit.commands(), commit.attempt.options(group, commit.forwards()))
+            return group.submitAll(commit.commands(), commit.attempt.options(router.node(), group, commit.forwards()))
                     .exceptionallyCompose(
                             failure -> CallRouter.causeOf(failure) instanceof IdempotencyConflictException e
                                     ? router.replies()

@@ -204,7 +204,7 @@ public final class CallRouter {
             if (result == null) {
                 byte[] command = encode(call, bean, method, attempt);
                 try {
-                    result = group.call(command, attempt.blockingOptions(group, method.forward()));
+                    result = group.call(command, attempt.blockingOptions(node, group, method.forward()));
                 } catch (IdempotencyConflictException e) {
                     result = replies.awaitFirst(group, attempt, caller.session(), e);
                 }
@@ -230,6 +230,10 @@ public final class CallRouter {
         return type.isPrimitive() && type != void.class ? Array.get(Array.newInstance(type, 1), 0) : null;
     }
 
+    Supplier<MusterNode> node() {
+        return node;
+    }
+
     private CompletableFuture<CommandResult> submit(
             InvocationContext call, ReplicatedBean<?> bean, WriteMethod method, Group group, WriteInvocation attempt) {
         CommandResult returned = attempt.returned();
@@ -238,7 +242,7 @@ public final class CallRouter {
         }
         try {
             byte[] command = encode(call, bean, method, attempt);
-            return group.submit(command, attempt.options(group, method.forward()));
+            return group.submit(command, attempt.options(node, group, method.forward()));
         } catch (MusterException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -5,13 +5,14 @@ import io.muster.CommandResult;
 import io.muster.CommandTimeoutException;
 import io.muster.Group;
 import io.muster.MusterException;
+import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.WriteOptions;
-import io.muster.apply.RefusedIds;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.WriteAnnotations;
+import io.muster.internal.NodeInternals;
 import io.muster.options.KeyClaim;
 import io.muster.options.OptionScope;
 import io.muster.options.RequestWrites;
@@ -20,7 +21,9 @@ import jakarta.interceptor.InvocationContext;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +42,8 @@ public final class WriteInvocation {
     private final Duration timeout;
     private volatile @Nullable CommandId id;
 
-    /** The group that has allocated the id, if it can take the id back. */
-    private volatile @Nullable RefusedIds source;
+    /** Returns the id to the group that has allocated it; null if the caller has supplied the id. */
+    private volatile @Nullable BiFunction<CommandId, OverloadedException, OverloadedException> exchange;
 
     private volatile @Nullable CommandResult returned;
     /** Whether an attempt may have reached the log. No later failure is then definite. */
@@ -108,24 +111,24 @@ public final class WriteInvocation {
      *
      * @throws IllegalStateException if another write has claimed the block's idempotency key and command id
      */
-    WriteOptions options(Group group, boolean forward) {
-        return options(group, forward, true);
+    WriteOptions options(Supplier<MusterNode> node, Group group, boolean forward) {
+        return options(node, group, forward, true);
     }
 
     /**
      * Like {@link #options}, for a call that blocks. If it may wait for long, the node chooses its id: a reserved id
      * keeps all later results of its session, and expires with it.
      */
-    WriteOptions blockingOptions(Group group, boolean forward) {
+    WriteOptions blockingOptions(Supplier<MusterNode> node, Group group, boolean forward) {
         try {
-            return options(group, forward, WriteWait.current() == null);
+            return options(node, group, forward, WriteWait.current() == null);
         } catch (NotReadyException starting) {
             // A node has no ids before it has a cluster. The call itself waits for one, or is refused.
-            return options(group, forward, false);
+            return options(node, group, forward, false);
         }
     }
 
-    private WriteOptions options(Group group, boolean forward, boolean needsId) {
+    private WriteOptions options(Supplier<MusterNode> node, Group group, boolean forward, boolean needsId) {
         if (claim != null && !taken) {
             claim.take(write);
             taken = true;
@@ -135,7 +138,7 @@ public final class WriteInvocation {
         if (known == null && needsId) {
             known = group.newCommand();
             id = known;
-            source = group instanceof RefusedIds ids ? ids : null;
+            exchange = (used, refusal) -> NodeInternals.of(node.get()).exchangeId(group.name(), used, refusal);
         }
         return new WriteOptions(timeout, known, key(), forward);
     }
@@ -219,11 +222,11 @@ public final class WriteInvocation {
     /** Gives up an id that has reached no log, unless another attempt has begun with it. A retry gets a new one. */
     private synchronized OverloadedException withoutId(OverloadedException refusal) {
         CommandId used = id;
-        RefusedIds ids = source;
+        var ids = exchange;
         if (used == null || ids == null || open || ambiguous || overlapped) {
             return refusal;
         }
         id = null;
-        return ids.exchangeId(used, refusal);
+        return ids.apply(used, refusal);
     }
 }

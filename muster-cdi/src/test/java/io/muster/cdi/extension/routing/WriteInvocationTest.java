@@ -2,6 +2,7 @@ package io.muster.cdi.extension.routing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.muster.AlreadyAppliedException;
 import io.muster.CommandId;
@@ -19,7 +20,7 @@ class WriteInvocationTest {
 
     private WriteInvocation send() {
         WriteInvocation write = new WriteInvocation(OptionScope.current(), "Bulk.commit()", Duration.ofSeconds(1));
-        assertEquals("k", write.options(group, true).idempotencyKey());
+        assertEquals("k", write.options(() -> fail("no id is exchanged"), group, true).idempotencyKey());
         return write;
     }
 

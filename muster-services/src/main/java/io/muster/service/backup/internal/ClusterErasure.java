@@ -5,6 +5,7 @@ import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.RequestException;
 import io.muster.inspect.Erasure;
+import io.muster.internal.NodeInternals;
 import io.muster.question.Body;
 import io.muster.question.Question;
 import io.muster.question.Reply;
@@ -95,7 +96,8 @@ public final class ClusterErasure {
             listeners.forEach(Runnable::run);
             // What expires during the erasure may still be in a snapshot, and a lagging replica shows the rest later.
             List<Erasure.Holder> before = retained.get();
-            List<Erasure.Holder> left = ((Erasure) node.administration())
+            List<Erasure.Holder> left = NodeInternals.of(node)
+                    .erasure()
                     .erase(timeout, (group, index) -> awaitVoters(group, index, deadline));
             // A state may have been rewound and exported before its history was deleted.
             listeners.forEach(Runnable::run);

@@ -1,13 +1,13 @@
 package io.muster.service.backup.internal;
 
 import io.muster.MusterNode;
+import io.muster.internal.NodeInternals;
 import io.muster.question.Asked;
 import io.muster.question.Body;
 import io.muster.question.Empty;
 import io.muster.question.Question;
 import io.muster.service.internal.Members;
 import io.muster.service.internal.Waits;
-import io.muster.status.CopyPause;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +25,7 @@ public record CopyResumption(MusterNode node) {
     }
 
     private CompletableFuture<Empty> resumeHere() {
-        return CopyPause.of(node).resume().thenApply(_ -> Empty.VALUE);
+        return NodeInternals.of(node).pause().resume().thenApply(_ -> Empty.VALUE);
     }
 
     /** Resumes this node and its peers, and returns those that have not confirmed it. */

@@ -1,7 +1,7 @@
 package io.muster.service.collection.internal;
 
 import io.muster.Host;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
@@ -63,7 +63,7 @@ final class ChangeFeed {
     private record Watched(long since, long until) {}
 
     ChangeFeed(ServiceGroup<DataCommand, DataReply> group, DataTable table, Restrictions restrictions) {
-        this.bytesMax = HeapBudget.of(group.node()).buffer(BYTES_MAX);
+        this.bytesMax = NodeInternals.of(group.node()).heap().buffer(BYTES_MAX);
         this.host = group.host();
         this.table = table;
         this.restrictions = restrictions;

@@ -2,7 +2,7 @@ package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterNode;
-import io.muster.config.CountLimits;
+import io.muster.internal.NodeInternals;
 import io.muster.service.collection.ClusterBarrier;
 import io.muster.service.collection.ClusterLatch;
 import io.muster.service.collection.IdSequence;
@@ -90,7 +90,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                 node, DataState.GROUP, "collections", ServiceKeys.COLLECTIONS_MAX_BYTES, state.table()::bytes);
         if (!group.onClient()) {
             node.telemetry().gauge("muster_collections_bytes", state.table()::bytes);
-            state.restrictions().watch(CountLimits.of(node));
+            state.restrictions().watch(NodeInternals.of(node).limits());
         }
         DataReads reads = new DataReads(group, state.table(), state.restrictions());
         Waiters waiters = new Waiters(node, state.table(), group.onClient() ? reads : null);

@@ -5,6 +5,7 @@ import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.config.CountLimits;
 import io.muster.config.CountLimits.Limit;
+import io.muster.internal.NodeInternals;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.entity.internal.inbox.InboxCommand;
@@ -78,7 +79,7 @@ public final class EntityModule implements ServiceModule, ProblemSource {
         });
         DirectRequest.QUESTION.serveAsync(node.requests(), request -> serve(node.host(), request, ""));
         NestedRequest.QUESTION.serveAsync(node.requests(), request -> serveNested(node.host(), request));
-        watchLimits(CountLimits.of(node));
+        watchLimits(NodeInternals.of(node).limits());
         node.telemetry().gauge("muster_entities_active", registry.instances()::get);
         for (StoredMessage.State state : StoredMessage.State.values()) {
             node.telemetry()

@@ -4,7 +4,7 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.codec.view.Secrets;
 import io.muster.codes.ServiceCodes;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
@@ -186,7 +186,8 @@ final class EntityWorker implements PartWorker {
                     || leader.read(inboxes ->
                             inboxes.next(address, Set.of(), model.type().concurrency() == 1) != null);
             // The next scan finds the calls that are left waiting.
-            wanted = wanted && (!HeapBudget.of(leader.node()).isCritical() || criticalStarts++ < CRITICAL_STARTS_MAX);
+            wanted = wanted
+                    && (!NodeInternals.of(leader.node()).heap().isCritical() || criticalStarts++ < CRITICAL_STARTS_MAX);
             Activation entity = wanted ? activate(address, model) : null;
             if (entity != null) {
                 dispatch(entity);

@@ -8,6 +8,7 @@ import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.codec.type.RemovedMembers;
 import io.muster.codes.NodeCodes;
+import io.muster.internal.NodeInternals;
 import io.muster.service.entity.ShardGroupResolver;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.entity.internal.inbox.Address;
@@ -83,7 +84,7 @@ final class MovedEntities {
         this.shards = shards;
         this.node = shards.node();
         this.builds = builds;
-        this.abandoned = AbandonedGroups.of(node);
+        this.abandoned = NodeInternals.of(node).abandonedGroups();
         this.driver = Driver.forUserCode(node.host(), "muster-entity-groups");
         builds.checks().add(StartChecks.Kind.MOVED_ENTITIES, this::failure);
     }

@@ -5,6 +5,7 @@ import io.muster.MusterNode;
 import io.muster.codes.ServiceCodes;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapUsage;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Evictable;
 import java.time.Duration;
@@ -27,7 +28,7 @@ public final class HeapKeeper implements ProblemSource {
     /** Creates the keeper of a member whose services have started. */
     public HeapKeeper(MusterNode node, List<Evictable.Source> sources) {
         this.node = node;
-        this.budget = HeapBudget.of(node);
+        this.budget = NodeInternals.of(node).heap();
         this.sources = sources;
         this.driver = new Driver(node.host(), "muster-heap");
     }
@@ -64,7 +65,7 @@ public final class HeapKeeper implements ProblemSource {
 
     /** Returns why a node must stay unready, which stops a rollout that has lowered its heap too far. */
     public static Optional<String> tooSmall(MusterNode node) {
-        return HeapBudget.of(node)
+        return NodeInternals.of(node).heap()
                 .tooSmall()
                 .map(own -> ServiceCodes.HEAP_TOO_SMALL + " the stored data fills this node's heap of "
                         + (own.heap() >> 20) + " MiB: give it the heap of the other members, or remove data");

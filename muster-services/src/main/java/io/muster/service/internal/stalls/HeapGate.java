@@ -2,7 +2,7 @@ package io.muster.service.internal.stalls;
 
 import io.muster.Host;
 import io.muster.MusterNode;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ public final class HeapGate {
 
     /** Waits until an attempt may start, and returns the action that the caller must run when it ends. */
     public Runnable enter(MusterNode node) throws InterruptedException {
-        if (!HeapBudget.of(node).isCritical()) {
+        if (!NodeInternals.of(node).heap().isCritical()) {
             return () -> {};
         }
         Turn turn = new Turn();
@@ -59,7 +59,7 @@ public final class HeapGate {
         Host host = node.host();
         countedUntil.values().removeIf(until -> !Waits.left(host, until).isPositive());
         while (!waiting.isEmpty()
-                && (countedUntil.size() < ATTEMPTS_MAX || !HeapBudget.of(node).isCritical())) {
+                && (countedUntil.size() < ATTEMPTS_MAX || !NodeInternals.of(node).heap().isCritical())) {
             Turn next = waiting.removeFirst();
             countedUntil.put(next, Waits.deadline(host, COUNTED));
             next.granted.complete(true);

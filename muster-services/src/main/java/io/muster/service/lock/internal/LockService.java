@@ -8,6 +8,7 @@ import io.muster.NotReadyException;
 import io.muster.OverloadedException;
 import io.muster.config.CountLimits;
 import io.muster.config.CountLimits.Limit;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -28,7 +29,6 @@ import io.muster.service.lock.LockStatus;
 import io.muster.service.lock.Locks;
 import io.muster.service.lock.RateLimiter;
 import io.muster.service.queue.Rate;
-import io.muster.status.CopyPause;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -97,7 +97,7 @@ public final class LockService implements Locks {
         keeper.start();
         if (!group.onClient()) {
             expirer.start(new LeaseExpirer(group, table, ttl)::step);
-            watchLimits(CountLimits.of(group.node()));
+            watchLimits(NodeInternals.of(group.node()).limits());
         }
     }
 
@@ -264,7 +264,7 @@ public final class LockService implements Locks {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the callback only updates the set
     private Campaign start(String stored, Limit kind, Campaign.Work work) {
-        Campaign campaign = new Campaign(host, CopyPause.of(group.node()), requests, stored, work);
+        Campaign campaign = new Campaign(host, NodeInternals.of(group.node()).pause(), requests, stored, work);
         synchronized (this) {
             if (stopping) {
                 throw new NotReadyException(ClusterStatus.Phase.STOPPING, "the node is stopping", null);

@@ -9,6 +9,7 @@ import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -54,7 +55,7 @@ final class RateLimiters {
     RateLimiters(ServiceGroup<CoordinationCommand, CoordinationReply> group) {
         this.group = group;
         this.host = group.host();
-        HeapBudget budget = HeapBudget.of(group.node());
+        HeapBudget budget = NodeInternals.of(group.node()).heap();
         this.tableSize = ServiceQuery.declare(
                 group,
                 "rate-table",

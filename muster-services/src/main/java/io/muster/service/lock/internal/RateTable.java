@@ -5,6 +5,7 @@ import io.muster.codec.type.Added;
 import io.muster.config.CountLimits;
 import io.muster.config.CountLimits.Limit;
 import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Table;
@@ -148,10 +149,10 @@ public final class RateTable {
 
     /** Reports the counts of this table, which {@code group} holds. */
     public void watch(ServiceGroup<?, ?> group) {
-        CountLimits limits = CountLimits.of(group.node());
+        CountLimits limits = NodeInternals.of(group.node()).limits();
         String remedy = "use fewer names or shorter periods, or raise the heap";
         limits.watch(
-                new Limit("rate limiters", sizeFor(HeapBudget.of(group.node())), true, remedy),
+                new Limit("rate limiters", sizeFor(NodeInternals.of(group.node()).heap()), true, remedy),
                 () -> group.local(windows::size));
         limits.watchEach(
                 PERIODS,

@@ -10,7 +10,7 @@ import io.muster.codec.view.LineAdaptation;
 import io.muster.codec.view.LineOutcome;
 import io.muster.codec.view.StateObject;
 import io.muster.heap.HeapBudget;
-import io.muster.inspect.ReplicaAccess;
+import io.muster.internal.NodeInternals;
 import io.muster.scope.ProbeScope;
 import io.muster.service.internal.ImportTarget;
 import io.muster.service.internal.Names;
@@ -57,8 +57,8 @@ final class BeanImports implements ImportTarget<byte[]> {
 
     private static <T> T read(
             MusterNode node, String group, String bean, Duration timeout, Function<StateObject, T> query) {
-        return ReplicaAccess.of(node.administration())
-                .orElseThrow()
+        return NodeInternals.of(node)
+                .replicas()
                 .read(
                         group,
                         Consistency.LINEARIZABLE,
@@ -105,7 +105,7 @@ final class BeanImports implements ImportTarget<byte[]> {
 
     @Override
     public List<LineOutcome> merge(List<byte[]> entries, boolean overwrite, @Nullable Commands commands) {
-        HeapBudget heap = HeapBudget.of(node);
+        HeapBudget heap = NodeInternals.of(node).heap();
         if (found.importer.copiesState() && !heap.fitsAfterMeasuring(heap.stateBytes(group))) {
             throw ImportRequest.noRoom("a copy of " + bean
                     + ", whose own methods may reject the lines. Its size is known best after 'muster snapshot'");

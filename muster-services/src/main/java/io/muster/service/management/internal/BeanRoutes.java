@@ -5,8 +5,8 @@ import io.muster.GroupException;
 import io.muster.MusterNode;
 import io.muster.codec.view.FieldView;
 import io.muster.codec.view.StateObject;
-import io.muster.heap.HeapBudget;
 import io.muster.inspect.ReplicaAccess;
+import io.muster.internal.NodeInternals;
 import io.muster.json.Json;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.operations.Operation;
@@ -35,8 +35,8 @@ public final class BeanRoutes {
 
     BeanRoutes(MusterNode node) {
         this.node = node;
-        this.exports =
-                new BeanExports(node.host(), node.config().storage().dataDirectory(), HeapBudget.of(node)::fitsHere);
+        this.exports = new BeanExports(
+                node.host(), node.config().storage().dataDirectory(), NodeInternals.of(node).heap()::fitsHere);
     }
 
     List<Route> routes() {
@@ -47,7 +47,7 @@ public final class BeanRoutes {
     }
 
     private ReplicaAccess replicas() {
-        return ReplicaAccess.of(node.administration()).orElseThrow();
+        return NodeInternals.of(node).replicas();
     }
 
     BeanExports exports() {

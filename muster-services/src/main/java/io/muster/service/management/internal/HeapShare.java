@@ -3,6 +3,7 @@ package io.muster.service.management.internal;
 import io.muster.MusterNode;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapUsage;
+import io.muster.internal.NodeInternals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +22,7 @@ public record HeapShare(long maxBytes, long usedBytes, long evictableBytes, List
     public record Holder(String name, long bytes) {}
 
     static HeapShare of(MusterNode node) {
-        HeapBudget budget = HeapBudget.of(node);
+        HeapBudget budget = NodeInternals.of(node).heap();
         HeapUsage usage = budget.shown();
         List<Holder> holders = new ArrayList<>();
         budget.holders().forEach((name, bytes) -> holders.add(new Holder(name, bytes)));

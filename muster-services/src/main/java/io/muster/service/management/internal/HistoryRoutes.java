@@ -5,8 +5,8 @@ import io.muster.MusterNode;
 import io.muster.codec.view.FieldView;
 import io.muster.inspect.History;
 import io.muster.inspect.Inspectable;
-import io.muster.inspect.ReplicaAccess;
 import io.muster.inspect.Rewindable;
+import io.muster.internal.NodeInternals;
 import io.muster.json.Json;
 import io.muster.platform.MomentText;
 import io.muster.service.Services;
@@ -58,7 +58,7 @@ public final class HistoryRoutes {
     }
 
     private History history() {
-        return ReplicaAccess.of(node.administration()).orElseThrow().history();
+        return NodeInternals.of(node).replicas().history();
     }
 
     private List<History.Span> spans() {

@@ -8,7 +8,7 @@ import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.view.ExportLine;
 import io.muster.codec.view.LineAdaptation;
 import io.muster.codec.view.LineOutcome;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.collection.internal.DataModule;
@@ -149,7 +149,7 @@ final class ImportRequest {
         try {
             shares.values().forEach(found -> found.ifPresent(share -> merge(share, overwrite, outcomes)));
             long bytes = in.index("planned") + added;
-            if (in.flag("dryRun") && !HeapBudget.of(node).fitsAfterMeasuring(bytes)) {
+            if (in.flag("dryRun") && !NodeInternals.of(node).heap().fitsAfterMeasuring(bytes)) {
                 throw noRoom("this import, which adds at least " + (bytes >> 20) + " MiB");
             }
             return result(outcomes, null);

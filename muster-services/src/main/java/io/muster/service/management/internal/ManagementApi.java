@@ -7,7 +7,7 @@ import io.muster.MusterNode;
 import io.muster.Outcome;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
-import io.muster.config.CountLimits;
+import io.muster.internal.NodeInternals;
 import io.muster.json.Json;
 import io.muster.service.Services;
 import io.muster.service.backup.internal.ClusterErasure;
@@ -117,7 +117,7 @@ public final class ManagementApi {
         // A client has no route that changes anything.
         changeIds = node.config().client() ? null : new ChangeIds(node);
         EventLog log = new EventLog(node.host(), started);
-        log.watch(CountLimits.of(node));
+        log.watch(NodeInternals.of(node).limits());
         events = log;
         perMinute = node.config().get(ServiceKeys.MANAGEMENT_CHANGES_PER_MINUTE);
         changes = new RateLimit(node.host()::nanoTime, perMinute);

@@ -6,7 +6,7 @@ import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.codes.ServiceCodes;
-import io.muster.inspect.ReplicaAccess;
+import io.muster.internal.NodeInternals;
 import io.muster.service.Services;
 import io.muster.service.internal.builds.Builds;
 import io.muster.status.ProbeRules;
@@ -105,7 +105,7 @@ public final class Probes {
 
     private ClusterStatus boundedStatus(String group) {
         try {
-            return ReplicaAccess.of(node.administration()).orElseThrow().boundedStatus(group);
+            return NodeInternals.of(node).replicas().boundedStatus(group);
         } catch (NotReadyException starting) {
             return node.glance(group);
         }

@@ -3,6 +3,7 @@ package io.muster.service.outbox.internal;
 import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
@@ -21,7 +22,6 @@ import io.muster.service.outbox.Outbox;
 import io.muster.service.schedule.ClusterSingletons;
 import io.muster.service.schedule.SingletonContext;
 import io.muster.service.sharding.internal.ShardModule;
-import io.muster.status.CopyPause;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -101,7 +101,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
                 host,
                 client
                         ? batch -> RelayRequests.send(node, batch)
-                        : batch -> !CopyPause.of(node).isPaused()
+                        : batch -> !NodeInternals.of(node).pause().isPaused()
                                 && relay.relay(batch, running().workers()::submitSuccessor));
         OutboxStarts starts = new OutboxStarts(database, table);
         contexts.usePendingStarts(starts);

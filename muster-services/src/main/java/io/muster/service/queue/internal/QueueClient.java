@@ -6,8 +6,8 @@ import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
-import io.muster.config.CountLimits;
 import io.muster.config.CountLimits.Limit;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.RequestKey;
@@ -82,7 +82,7 @@ public final class QueueClient implements Queues {
                         (state, none) -> new QueueNames(state.tickets().queues())),
                 config.limits().keySet());
         ShardLayout layout = client.layout();
-        CountLimits.of(client.node()).watchEach(QUEUES, () -> layout.all().stream()
+        NodeInternals.of(client.node()).limits().watchEach(QUEUES, () -> layout.all().stream()
                 .collect(Collectors.toMap(ShardId::name, shard -> (int) client.peek(shard, QueueState::defined))));
         shards.lead(QueueState.PART, leader -> {
             Map<String, QueueLimits> own = new TreeMap<>(config.limits());

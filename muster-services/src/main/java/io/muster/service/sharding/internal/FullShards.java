@@ -3,7 +3,7 @@ package io.muster.service.sharding.internal;
 import io.muster.Consistency;
 import io.muster.ReadTimeoutException;
 import io.muster.ServiceException;
-import io.muster.apply.KeySizes;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
 import java.time.Duration;
@@ -78,9 +78,7 @@ final class FullShards {
 
     /** Returns whether a key is stored. Its call then only fetches the first outcome, and needs no room. */
     private boolean isRepetition(ShardState state, @Nullable String key) {
-        return key != null
-                && shards.node().telemetry() instanceof KeySizes keys
-                && keys.holdsKey(state.id().name(), key);
+        return key != null && NodeInternals.of(shards.node()).holdsKey(state.id().name(), key);
     }
 
     private long millisUntilBudget(ShardState state, long bytes) {

@@ -5,6 +5,7 @@ import io.muster.CommandRejectedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.sql.SqlSteps;
@@ -13,7 +14,6 @@ import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.internal.stalls.Stall;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.internal.stalls.WorkKind;
-import io.muster.status.CopyPause;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
@@ -207,7 +207,7 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
 
     /** Returns whether the cluster is a restored copy that must run no work, and must leave the database alone. */
     public boolean isPaused() {
-        return CopyPause.of(node()).isPaused();
+        return NodeInternals.of(node()).pause().isPaused();
     }
 
     /** Returns whether an entry with this log time may be from before the shard's latest recovery. */

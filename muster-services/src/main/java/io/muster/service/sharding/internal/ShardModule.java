@@ -6,6 +6,7 @@ import io.muster.MusterNode;
 import io.muster.codes.ServiceCodes;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapUsage;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Evictable;
 import io.muster.service.internal.ServiceModule;
@@ -151,7 +152,7 @@ public final class ShardModule implements ServiceModule, ProblemSource, Evictabl
      */
     public Map<ShardId, ShardUsage> usage() {
         Shards shards = started().shards();
-        HeapUsage heap = HeapBudget.of(shards.node()).usage();
+        HeapUsage heap = NodeInternals.of(shards.node()).heap().usage();
         long held = Math.max(1, layout.all().stream().filter(shards::holds).count());
         long room = heap == null ? 0 : (heap.at(HeapUsage.FULL) - heap.occupied()) / held;
         Map<ShardId, ShardUsage> usage = new TreeMap<>();

@@ -2,8 +2,8 @@ package io.muster.service.sharding.internal;
 
 import io.muster.Backup;
 import io.muster.ServiceException;
-import io.muster.apply.KeySizes;
 import io.muster.codes.ServiceCodes;
+import io.muster.internal.NodeInternals;
 import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
 import io.muster.service.sharding.Sharding;
@@ -78,8 +78,6 @@ final class ShardOperations implements Sharding {
     }
 
     private long keyBytes(ShardId id) {
-        return shards.node().telemetry() instanceof KeySizes sizes
-                ? sizes.keyBytes(id.name()) / KEY_UNIT * KEY_UNIT
-                : 0;
+        return NodeInternals.of(shards.node()).keyBytes(id.name()) / KEY_UNIT * KEY_UNIT;
     }
 }

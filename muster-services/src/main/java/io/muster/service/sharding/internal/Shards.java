@@ -12,7 +12,7 @@ import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
 import io.muster.config.ClusterKeys;
-import io.muster.platform.SecretSource;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
@@ -102,9 +102,7 @@ final class Shards {
     private ShardCommand upgrade() {
         // The next leader logs its own setting. Until then, a client's must not evict results.
         return new ShardCommand.Upgrade(
-                Levels.FLOOR,
-                client || keepsResults(),
-                Bytes.of(((SecretSource) node.host().system()).newSecret()));
+                Levels.FLOOR, client || keepsResults(), Bytes.of(NodeInternals.of(node).newSecret()));
     }
 
     /** Raises a shard that this node leads to the newest command level, once all members support it. */

@@ -4,7 +4,7 @@ import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterNode;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Recoveries;
@@ -44,7 +44,7 @@ final class EventRelay {
         this.node = node;
         this.group = group;
         this.outbox = outbox;
-        outbox.limitBy(HeapBudget.of(node));
+        outbox.limitBy(NodeInternals.of(node).heap());
         this.destination = destination;
         this.stalls = stalls;
         this.driver = new Driver(node.host(), "muster-relay-" + group.name());

@@ -1,7 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.MusterNode;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Bytes;
 import io.muster.service.topic.ChannelStatus;
 import io.muster.service.topic.CloseReason;
@@ -44,7 +44,7 @@ final class OutgoingChannel {
     OutgoingChannel(MusterNode node, long subscriber, ProducerOptions options) {
         this.subscriber = subscriber;
         this.options = options;
-        this.bytesMax = HeapBudget.of(node).buffer(BYTES_MAX);
+        this.bytesMax = NodeInternals.of(node).heap().buffer(BYTES_MAX);
         this.meter = new ChannelMeter(node, ChannelStatus.Direction.OUTGOING);
     }
 

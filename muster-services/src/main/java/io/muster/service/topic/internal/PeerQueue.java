@@ -2,7 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.MusterException;
 import io.muster.MusterNode;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.topic.internal.TransientHub.Batch;
 import io.muster.service.topic.internal.TransientHub.Message;
 import java.time.Duration;
@@ -36,7 +36,7 @@ final class PeerQueue {
     synchronized void add(Message message) {
         waiting.add(message);
         bytes += message.size();
-        while (bytes > HeapBudget.of(node).buffer(BYTES_MAX)) {
+        while (bytes > NodeInternals.of(node).heap().buffer(BYTES_MAX)) {
             bytes -= waiting.remove().size();
             dropped.increment();
         }

@@ -6,8 +6,8 @@ import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.OverloadedException;
-import io.muster.config.CountLimits;
 import io.muster.config.CountLimits.Limit;
+import io.muster.internal.NodeInternals;
 import io.muster.question.Question;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
@@ -51,7 +51,7 @@ final class SubscriberConditions {
     SubscriberConditions(TransientHub hub, MusterNode node) {
         this.hub = hub;
         this.node = node;
-        CountLimits.of(node).watch(OPEN, open::size);
+        NodeInternals.of(node).limits().watch(OPEN, open::size);
         SUBSCRIBERS.serve(node.requests(), wanted -> {
             SortedMap<String, Integer> counts = new TreeMap<>(wanted.byTopic);
             counts.replaceAll((topic, _) -> (int) hub.subscribers(topic).count());

@@ -6,7 +6,7 @@ import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.codes.ServiceCodes;
-import io.muster.config.CountLimits;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Evictable;
 import io.muster.service.internal.ServiceGroup;
@@ -79,8 +79,8 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
                 hub::stop));
         if (!group.onClient()) {
             node.telemetry().gauge("muster_topics_bytes", tables::bytes);
-            CountLimits.of(node).watch(TopicState.TOPICS, () -> group.local(tables::usedTopics));
-            CountLimits.of(node).watchEach(TopicState.CONSUMERS, () -> group.local(tables::consumerCounts));
+            NodeInternals.of(node).limits().watch(TopicState.TOPICS, () -> group.local(tables::usedTopics));
+            NodeInternals.of(node).limits().watchEach(TopicState.CONSUMERS, () -> group.local(tables::consumerCounts));
         }
         running = new Running(group, new TopicQueries(group, tables), new TopicSpace(group, tables), consumers, hub);
     }

@@ -4,9 +4,9 @@ import io.muster.Consistency;
 import io.muster.IdempotencyConflictException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
-import io.muster.apply.KeySizes;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapUsage;
+import io.muster.internal.NodeInternals;
 import io.muster.scope.AcceptedWork;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
@@ -176,8 +176,7 @@ final class TopicSpace {
     TopicReply publishOnce(StoredPublication message, String key) {
         List<Bytes> values = List.of(message.value());
         TopicReply refusal = refusal(new Need(message.topic(), size(values)));
-        if (refusal != null
-                && !(group.node().telemetry() instanceof KeySizes keys && keys.holdsKey(TopicState.GROUP, key))) {
+        if (refusal != null && !NodeInternals.of(group.node()).holdsKey(TopicState.GROUP, key)) {
             // A returned refusal would make the caller change its key, although an earlier attempt may have succeeded.
             refusal.orThrow();
         }
@@ -257,7 +256,7 @@ final class TopicSpace {
     }
 
     private long reserve() {
-        HeapUsage usage = HeapBudget.of(group.node()).usage(TopicState.GROUP);
+        HeapUsage usage = NodeInternals.of(group.node()).heap().usage(TopicState.GROUP);
         return tables.reserve(Math.max(8 * HeapBudget.GROUP_BYTES_MIN, usage == null ? 0 : usage.heap() / 4));
     }
 

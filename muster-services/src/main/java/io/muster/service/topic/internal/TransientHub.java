@@ -8,6 +8,7 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.config.CountLimits;
 import io.muster.config.CountLimits.Limit;
+import io.muster.internal.NodeInternals;
 import io.muster.question.Body;
 import io.muster.question.Empty;
 import io.muster.question.Question;
@@ -95,7 +96,7 @@ final class TransientHub {
                         .nextLong(1L << 50);
         this.maintenance = Driver.forUserCode(node.host(), "muster-topic-channels");
         this.conditions = new SubscriberConditions(this, node);
-        CountLimits limits = CountLimits.of(node);
+        CountLimits limits = NodeInternals.of(node).limits();
         limits.watch(SUBSCRIBERS, subscribers::size);
         limits.watch(PRODUCERS, producers::size);
         limits.watchEach(OF_TOPIC, () -> subscribers.stream()

@@ -3,7 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
@@ -92,7 +92,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
             SubscriberOptions options,
             @Nullable MessageHandler<T> handler) {
         this.hub = hub;
-        this.bytesMax = HeapBudget.of(hub.node()).buffer(BYTES_MAX);
+        this.bytesMax = NodeInternals.of(hub.node()).heap().buffer(BYTES_MAX);
         this.host = hub.node().host();
         this.id = hub.incarnation() + hub.nextNumber();
         this.topic = topic;

@@ -4,7 +4,7 @@ import io.muster.Host;
 import io.muster.bytecode.CodeFingerprint;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codes.ServiceCodes;
-import io.muster.platform.SecretSource;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
@@ -96,7 +96,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
 
     /** Returns a secret for an execution on an external engine. */
     public Bytes newSecret(Host host) {
-        return Bytes.of(((SecretSource) host.system()).newSecret());
+        return Bytes.of(NodeInternals.of(host).newSecret());
     }
 
     /** Returns the context carriers of this node. */

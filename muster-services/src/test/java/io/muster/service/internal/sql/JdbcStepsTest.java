@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.apply.NodeClock;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.spi.SystemTasks;
@@ -35,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -92,6 +94,12 @@ class JdbcStepsTest {
         }
     }
 
+    /** Returns an object of which the steps call only one method. */
+    private static <T> T fake(Class<T> type, Supplier<Object> result) {
+        return type.cast(
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, _, _) -> result.get()));
+    }
+
     JdbcSteps node(DataSource source) {
         return node(source, new Database());
     }
@@ -103,14 +111,14 @@ class JdbcStepsTest {
             @Override
             public SystemTasks system() {
                 SystemTasks tasks = Host.super.system();
-                return !ignoresOffset
-                        ? tasks
-                        : (SystemTasks) Proxy.newProxyInstance(
-                                JdbcStepsTest.class.getClassLoader(),
-                                new Class<?>[] {SystemTasks.class, NodeClock.class},
-                                (self, method, arguments) -> method.getName().equals("timeOfDay")
-                                        ? System.currentTimeMillis()
-                                        : method.invoke(tasks, arguments));
+                NodeClock corrected =
+                        fake(NodeClock.class, () -> ignoresOffset ? System.currentTimeMillis() : clock().millis());
+                NodeInternals internals = fake(NodeInternals.class, () -> corrected);
+                return (SystemTasks) Proxy.newProxyInstance(
+                        JdbcStepsTest.class.getClassLoader(),
+                        new Class<?>[] {SystemTasks.class, NodeInternals.Carrier.class},
+                        (_, method, arguments) ->
+                                method.getName().equals("internals") ? internals : method.invoke(tasks, arguments));
             }
 
             @Override

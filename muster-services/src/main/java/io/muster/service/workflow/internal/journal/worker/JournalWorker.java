@@ -2,7 +2,7 @@ package io.muster.service.workflow.internal.journal.worker;
 
 import io.muster.CommandRejectedException;
 import io.muster.codes.ServiceCodes;
-import io.muster.heap.HeapBudget;
+import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
@@ -84,8 +84,8 @@ public final class JournalWorker implements PartWorker {
             Outcomes outcomes) {
         this.outcomes = outcomes;
         this.engine = engine;
-        this.residents = new ResidentRuns(HeapBudget.of(leader.node()));
-        this.space = new RunSpace(HeapBudget.of(leader.node()), leader.shard().name(), leader.shardCount());
+        this.residents = new ResidentRuns(NodeInternals.of(leader.node()).heap());
+        this.space = new RunSpace(NodeInternals.of(leader.node()).heap(), leader.shard().name(), leader.shardCount());
         this.store = store;
         this.leader = leader;
         this.unrunnable = new UnrunnableRuns(
