@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ClusterStatus.Phase;
 import io.muster.Host;
-import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.internal.NodeInternals;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
+import io.muster.spi.RunningNode;
 import io.muster.spi.SystemTasks;
 import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Tag;
@@ -24,9 +24,9 @@ class NodeInternalsTest extends WithCluster {
     @Test
     void aNodeThatWaitsForItsPeersHasThePortThatItKeepsAfterwards() {
         cluster = Cluster.of(directory, 2).bare();
-        MusterNode node = cluster.start(0).node();
+        RunningNode node = cluster.start(0).node();
         String group = node.groups().getFirst();
-        NodeInternals port = NodeInternals.of(node);
+        NodeInternals port = NodeInternals.of(node.host());
         assertSame(port, NodeInternals.of(node.telemetry()));
         assertEquals(Phase.STARTING, assertThrows(NotReadyException.class, port::replicas).phase());
         assertEquals(Phase.STARTING, assertThrows(NotReadyException.class, port::erasure).phase());
@@ -34,8 +34,8 @@ class NodeInternalsTest extends WithCluster {
         assertFalse(port.isUpgraded());
 
         cluster.start(1);
-        Await.until("the node is ready", () -> node.status().ready());
-        assertSame(port, NodeInternals.of(node));
+        Await.until("the node is ready", () -> node.glance(group).ready());
+        assertSame(port, NodeInternals.of(node.host()));
         assertSame(port, NodeInternals.of(node.telemetry()));
         assertEquals("n1", port.replicas().boundedStatus(group).nodeId());
         Await.until("the node has heard its peer's format", port::isUpgraded);

@@ -43,7 +43,7 @@ class ProblemMonitorTest {
 
     @Test
     void aMemberOfAnEarlierReleaseContributesItsStatus() {
-        sim.node("n2").requests().serve(ProblemMonitor.STATUS_TOPIC, group -> {
+        sim.node("n2").requests().serve("muster.management.status", group -> {
             Map<String, Object> status = Json.fields(sim.node("n2").glance(new String(group, StandardCharsets.UTF_8)));
             status.put("reason", "MUSTER-0103 recovering");
             status.put("warning", "MUSTER-0205 little space in /var/data. MUSTER-0723 the certificate expires");

@@ -18,9 +18,9 @@ final class ReleasedBatchTest {
         var messages = List.of(new TransientHub.Message("prices", "int", Bytes.of(new byte[] {1})));
         assertEquals(
                 new TransientHub.Batch(messages, null),
-                TransientHub.Batch.CODEC.decode(released.encode(new Batch(messages))));
+                TransientHub.DELIVER.request().decode(released.encode(new Batch(messages))));
         assertEquals(
                 new Batch(messages),
-                released.decode(TransientHub.Batch.CODEC.encode(new TransientHub.Batch(messages, "n1"))));
+                released.decode(TransientHub.DELIVER.request().encode(new TransientHub.Batch(messages, "n1"))));
     }
 }

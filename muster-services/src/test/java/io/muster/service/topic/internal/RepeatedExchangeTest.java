@@ -14,13 +14,14 @@ import org.junit.jupiter.api.Test;
 final class RepeatedExchangeTest {
     private static ChannelExchange.Credit exchange(
             ServiceCluster cluster, MessageType<Integer> type, List<ChannelExchange.Part> parts) {
-        byte[] body = ChannelExchange.CODEC.encode(new ChannelExchange("n1", 1, "prices", type.name(), parts));
+        byte[] body =
+                ChannelExchange.QUESTION.request().encode(new ChannelExchange("n1", 1, "prices", type.name(), parts));
         byte[] response = cluster.sim()
                 .await(cluster.sim()
                         .node("n1")
                         .requests()
-                        .send("n2", ChannelExchange.TOPIC, body, Duration.ofSeconds(1)));
-        return ChannelExchange.Credits.CODEC.decode(response).all().getFirst();
+                        .send("n2", "muster-topics-channels", body, Duration.ofSeconds(1)));
+        return ChannelExchange.QUESTION.response().decode(response).all().getFirst();
     }
 
     @Test
