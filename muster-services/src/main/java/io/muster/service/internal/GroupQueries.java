@@ -10,9 +10,8 @@ import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.RequestException;
 import io.muster.Requests;
+import io.muster.codec.TypeCodec;
 import io.muster.internal.NodeInternals;
-import io.muster.question.Asked;
-import io.muster.question.Question;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Arrays;
@@ -48,9 +47,11 @@ public final class GroupQueries<S> {
     private static final int CHUNK_BYTES = 256 << 10;
     private static final long KEPT_BYTES_MAX = 64 << 20;
     private static final Duration KEPT = Duration.ofSeconds(30);
+    private static final TypeCodec<Request> REQUESTS = ServiceCodecs.of(Request.class);
+    private static final TypeCodec<Response> RESPONSES = ServiceCodecs.of(Response.class);
 
     private final Replicas<S> replicas;
-    private final Question<Request, Response> question;
+    private final String topic;
     private final int longPollsMax;
     private final MusterNode node;
     private final Host host;
@@ -126,7 +127,7 @@ public final class GroupQueries<S> {
      */
     public GroupQueries(MusterNode node, String topic, int longPollsMax, Replicas<S> replicas) {
         this.replicas = replicas;
-        this.question = new Question<>(topic, ServiceCodecs.body(Request.class), ServiceCodecs.body(Response.class));
+        this.topic = topic;
         this.longPollsMax = longPollsMax;
         this.pooled = new Semaphore(POOL_THREADS * longPollsMax / Requests.OPEN_MAX);
         this.node = node;
@@ -137,12 +138,13 @@ public final class GroupQueries<S> {
 
     /** Starts to answer other nodes. */
     public void start() {
-        question.serveAsync(node.requests(), request -> {
+        node.requests().serve(topic, body -> {
+            Request request = Objects.requireNonNull(REQUESTS.decode(body));
             // A long poll gets its own thread, because it would occupy one of the bounded pool for its whole wait.
             Executor threads = request instanceof Ask ask && ask.waitMillis() > 0
                     ? task -> host.start("muster-query", task)
                     : this::executeShort;
-            return CompletableFuture.supplyAsync(() -> answer(request), threads);
+            return new CompletableFuture<byte[]>().completeAsync(() -> RESPONSES.encode(answer(request)), threads);
         });
     }
 
@@ -291,10 +293,10 @@ public final class GroupQueries<S> {
     }
 
     private Response send(String leader, Request request, Duration limit) throws InterruptedException {
-        Asked<Response> asked = question.ask(node.requests(), leader, request, limit);
+        CompletableFuture<byte[]> answer = node.requests().send(leader, topic, REQUESTS.encode(request), limit);
         try {
-            return Waits.done(host, asked.response(), limit.plus(Driver.IDLE))
-                    ? asked.now().orThrow()
+            return Waits.done(host, answer, limit.plus(Driver.IDLE))
+                    ? Objects.requireNonNull(RESPONSES.decode(Waits.result(answer)))
                     : new Refused("node '" + leader + "' did not answer");
         } catch (RequestException e) {
             return new Refused(e.getMessage());
