@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * A production class with a deliberate bug.
@@ -22,20 +21,21 @@ import java.util.stream.IntStream;
  */
 record Mutant(String id, String fault, List<Edit> edits, List<String> tests, List<String> shows) {
     /**
-     * A replacement of consecutive lines in a source file.
+     * A replacement of consecutive tokens in a source file.
      *
      * @param name the simple name of the class
-     * @param before the original lines, without indentation
-     * @param after the replacement lines
+     * @param before the lines that quote the original tokens
+     * @param after the lines of the replacement
      */
     record Edit(String name, List<String> before, List<String> after) {
-        /** Returns the indexes at which the original lines begin. */
-        List<Integer> placesIn(List<String> lines) {
-            List<String> stripped = lines.stream().map(String::strip).toList();
-            return IntStream.rangeClosed(0, lines.size() - before.size())
-                    .filter(at -> stripped.subList(at, at + before.size()).equals(before))
-                    .boxed()
-                    .toList();
+        List<SourceTokens.Place> placesIn(String source) {
+            return new SourceTokens(source).placesOf(String.join("\n", before));
+        }
+
+        /** Returns the source with the replacement, which ends its line because it may end in a comment. */
+        String applyAt(SourceTokens.Place place, String source) {
+            return source.substring(0, place.start()) + " " + String.join("\n", after) + "\n"
+                    + source.substring(place.end());
         }
     }
 
@@ -106,20 +106,15 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
     /**
      * Returns the mutated source text, by class name.
      *
-     * @throws IllegalStateException if the lines to change are not there exactly once
+     * @throws IllegalStateException if the tokens to change are not there exactly once
      */
     Map<String, String> sources() throws IOException {
-        Map<String, List<String>> changed = new LinkedHashMap<>();
+        Map<String, String> sources = new LinkedHashMap<>();
         for (Edit edit : edits) {
             Source source = sourceOf(edit);
-            List<String> lines = changed.get(source.type());
-            if (lines == null) {
-                lines = Files.readAllLines(source.file());
-            }
-            changed.put(source.type(), apply(edit, lines));
+            String text = sources.get(source.type());
+            sources.put(source.type(), apply(edit, text != null ? text : Files.readString(source.file())));
         }
-        Map<String, String> sources = new LinkedHashMap<>();
-        changed.forEach((type, lines) -> sources.put(type, String.join("\n", lines)));
         return sources;
     }
 
@@ -133,7 +128,7 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
         return false;
     }
 
-    /** Returns the class of an edit. If several have its name, that is the one with the original lines. */
+    /** Returns the class of an edit. If several have its name, that is the one with the original tokens. */
     private Source sourceOf(Edit edit) throws IOException {
         List<Source> named = Sources.MAIN.named(edit.name);
         if (named.size() == 1) {
@@ -141,26 +136,23 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
         }
         List<Source> matching = new ArrayList<>();
         for (Source source : named) {
-            if (!edit.placesIn(Files.readAllLines(source.file())).isEmpty()) {
+            if (!edit.placesIn(Files.readString(source.file())).isEmpty()) {
                 matching.add(source);
             }
         }
         if (matching.size() != 1) {
             throw new IllegalStateException(id + ": " + matching.size() + " of " + named.size() + " classes named "
-                    + edit.name + " have these lines, not one; correct the name or the lines: " + edit.before);
+                    + edit.name + " have these tokens, not one; correct the name or the quotation: " + edit.before);
         }
         return matching.getFirst();
     }
 
-    private List<String> apply(Edit edit, List<String> lines) {
-        List<Integer> places = edit.placesIn(lines);
+    private String apply(Edit edit, String source) {
+        List<SourceTokens.Place> places = edit.placesIn(source);
         if (places.size() != 1) {
-            throw new IllegalStateException(id + ": these lines occur " + places.size() + " times in " + edit.name
+            throw new IllegalStateException(id + ": these tokens occur " + places.size() + " times in " + edit.name
                     + ", not once; the source has changed, so write the mutant anew: " + edit.before);
         }
-        List<String> result = new ArrayList<>(lines.subList(0, places.getFirst()));
-        result.addAll(edit.after);
-        result.addAll(lines.subList(places.getFirst() + edit.before.size(), lines.size()));
-        return result;
+        return edit.applyAt(places.getFirst(), source);
     }
 }

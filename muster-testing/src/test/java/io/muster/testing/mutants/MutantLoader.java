@@ -1,27 +1,14 @@
 package io.muster.testing.mutants;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URL;
 import java.security.CodeSigner;
 import java.security.CodeSource;
 import java.security.ProtectionDomain;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import javax.tools.FileObject;
-import javax.tools.ForwardingJavaFileManager;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileManager;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
-import javax.tools.ToolProvider;
 
 /**
  * Loads its own copy of all Muster classes, substituting the mutated ones. This isolates a mutant from other mutants
@@ -33,33 +20,11 @@ final class MutantLoader extends ClassLoader {
     private final Map<String, byte[]> mutated;
     private final ClassLoader more;
 
-    private MutantLoader(Map<String, byte[]> mutated, ClassLoader more) {
+    /** Creates a loader of the given class files. {@code more} supplies the unit tests of other modules. */
+    MutantLoader(Map<String, byte[]> mutated, ClassLoader more) {
         super("mutant", MutantLoader.class.getClassLoader());
         this.mutated = mutated;
         this.more = more;
-    }
-
-    /** Returns a loader of the unchanged classes, which shows that a test does not fail through the loading alone. */
-    static MutantLoader unchanged(ClassLoader more) {
-        return new MutantLoader(Map.of(), more);
-    }
-
-    /** Compiles a mutant and returns its class loader. {@code more} supplies the unit tests of other modules. */
-    static MutantLoader of(Mutant mutant, ClassLoader more) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter messages = new StringWriter();
-        List<JavaFileObject> sources = new ArrayList<>();
-        mutant.sources().forEach((type, text) -> sources.add(new Source(type, text)));
-        try (Output output = new Output(compiler.getStandardFileManager(null, null, null))) {
-            List<String> options = List.of(
-                    "-proc:none", "-nowarn", "-parameters", "-classpath", System.getProperty("java.class.path", ""));
-            boolean compiled = compiler.getTask(messages, output, null, options, null, sources)
-                    .call();
-            if (!compiled) {
-                throw new IllegalStateException(mutant.id() + " does not compile: " + messages);
-            }
-            return new MutantLoader(output.classes(), more);
-        }
     }
 
     /** Supplies the class files of the other modules' tests, which the codec reads. */
@@ -117,48 +82,6 @@ final class MutantLoader extends ClassLoader {
             return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static final class Source extends SimpleJavaFileObject {
-        private final String text;
-
-        Source(String type, String text) {
-            super(URI.create("string:///" + type.replace('.', '/') + ".java"), Kind.SOURCE);
-            this.text = text;
-        }
-
-        @Override
-        public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-            return text;
-        }
-    }
-
-    /** Keeps the compiled classes in memory. */
-    private static final class Output extends ForwardingJavaFileManager<JavaFileManager> {
-        private final Map<String, ByteArrayOutputStream> written = new LinkedHashMap<>();
-
-        Output(JavaFileManager files) {
-            super(files);
-        }
-
-        @Override
-        public JavaFileObject getJavaFileForOutput(
-                Location location, String className, JavaFileObject.Kind kind, FileObject sibling) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            written.put(className, bytes);
-            return new SimpleJavaFileObject(URI.create("bytes:///" + className.replace('.', '/')), kind) {
-                @Override
-                public OutputStream openOutputStream() {
-                    return bytes;
-                }
-            };
-        }
-
-        Map<String, byte[]> classes() {
-            Map<String, byte[]> classes = new LinkedHashMap<>();
-            written.forEach((name, bytes) -> classes.put(name, bytes.toByteArray()));
-            return classes;
         }
     }
 }

@@ -24,12 +24,30 @@ class MutantTest {
     }
 
     @Test
-    void theLinesChooseAmongClassesWithOneSimpleName() throws IOException {
+    void theTokensChooseAmongClassesWithOneSimpleName() throws IOException {
         List<Sources.Source> namesakes = Sources.MAIN.named("package-info");
         assertTrue(namesakes.size() > 1);
         Mutant mutant =
                 parse("MU1 Fault.\nin package-info\n- package io.muster.raft;").getFirst();
         assertEquals(Set.of("io.muster.raft.package-info"), mutant.sources().keySet());
+    }
+
+    @Test
+    void aQuotationMustOccurExactlyOnce() {
+        Mutant many = parse("MU1 Fault.\nin Replica\n- return").getFirst();
+        assertThrows(IllegalStateException.class, many::sources);
+        Mutant none = parse("MU1 Fault.\nin Replica\n- noSuchName").getFirst();
+        Exception absent = assertThrows(IllegalStateException.class, none::sources);
+        assertTrue(absent.getMessage().startsWith("MU1: these tokens occur 0 times"), absent::getMessage);
+    }
+
+    @Test
+    void anEditReplacesOnlyTheQuotedTokensAndMayEndInAComment() {
+        Mutant.Edit edit = new Mutant.Edit("Any", List.of("a && b"), List.of("a // without b"));
+        String source = "if (a\n && b) run();";
+        assertEquals(
+                "if ( a // without b\n) run();",
+                edit.applyAt(edit.placesIn(source).getFirst(), source));
     }
 
     @Test

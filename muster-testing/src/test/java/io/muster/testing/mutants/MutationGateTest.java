@@ -1,10 +1,12 @@
 package io.muster.testing.mutants;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -13,20 +15,23 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +43,15 @@ import org.junit.jupiter.api.Test;
 class MutationGateTest {
     private static final int HUNTERS = 2;
     private static final Path KILLERS = Path.of("src/test/resources/killers.txt");
+    private static final Duration LIMIT = Timeouts.minutes(30);
+
+    /** The JVMs that no hunter is using. There is at most one for each hunter. */
+    private final Queue<MutantJvm> idle = new ConcurrentLinkedQueue<>();
+
+    @AfterEach
+    void endTheJvms() {
+        idle.forEach(MutantJvm::close);
+    }
 
     @Test
     @Tag("deep")
@@ -45,17 +59,16 @@ class MutationGateTest {
         List<Mutant> mutants = chosen();
         Map<String, String> known = killers();
         Map<String, String> killers = new TreeMap<>(byNumber());
-        try (URLClassLoader tests = testClasses();
-                ExecutorService hunters = Executors.newFixedThreadPool(HUNTERS)) {
+        try (ExecutorService hunters = Executors.newFixedThreadPool(HUNTERS)) {
             List<String> coreTests = testsOf("muster-core");
             Map<String, Future<String>> hunts = new TreeMap<>(byNumber());
             for (Mutant mutant : mutants) {
-                hunts.put(mutant.id(), hunters.submit(() -> hunt(mutant, where(mutant, known, coreTests), tests)));
+                hunts.put(mutant.id(), hunters.submit(() -> hunt(mutant, where(mutant, known, coreTests))));
             }
             for (Map.Entry<String, Future<String>> hunt : hunts.entrySet()) {
                 killers.put(hunt.getKey(), killer(hunt.getValue()));
             }
-            for (Future<String> hunt : huntsOfTheOriginal(killers.values(), tests, hunters)) {
+            for (Future<String> hunt : huntsOfTheOriginal(killers.values(), hunters)) {
                 assertEquals("", killer(hunt), "the original was taken for a mutant, so nothing here proves anything");
             }
         }
@@ -82,9 +95,8 @@ class MutationGateTest {
     /** Runs in every build, so that a refactoring cannot break the deep profile unnoticed. */
     @Test
     void everyPlantedBugStillAppliesToTheSourceAndEveryListedDetectingTestExists() throws Exception {
-        for (Mutant mutant : catalogue()) {
-            assertFalse(mutant.sources().isEmpty(), mutant.id());
-        }
+        assertAll(catalogue().stream()
+                .map(mutant -> () -> assertFalse(mutant.sources().isEmpty(), mutant.id())));
         try (URLClassLoader tests = testClasses()) {
             killers()
                     .forEach((id, killer) ->
@@ -132,8 +144,8 @@ class MutationGateTest {
     }
 
     /** Runs each killer against the unmodified code, compiled and loaded like a mutant, where it must pass. */
-    private static List<Future<String>> huntsOfTheOriginal(
-            Collection<String> killers, ClassLoader tests, ExecutorService hunters) throws IOException {
+    private List<Future<String>> huntsOfTheOriginal(Collection<String> killers, ExecutorService hunters)
+            throws IOException {
         Mutant.Edit edit = catalogue().getFirst().edits().getFirst();
         Mutant original = new Mutant(
                 "MU0",
@@ -151,7 +163,8 @@ class MutationGateTest {
                         .filter(i -> i % HUNTERS == part)
                         .mapToObj(places::get)
                         .toList())
-                .map(part -> hunters.submit(() -> hunt(original, part, tests)))
+                .filter(part -> !part.isEmpty())
+                .map(part -> hunters.submit(() -> hunt(original, part)))
                 .toList();
     }
 
@@ -200,14 +213,20 @@ class MutationGateTest {
         return where;
     }
 
-    private static String hunt(Mutant mutant, List<String> where, ClassLoader tests) throws Exception {
-        MutantLoader loader = MutantLoader.of(mutant, tests);
-        Thread.currentThread().setContextClassLoader(loader);
-        Object hunt =
-                loader.loadClass(MutantRunner.class.getName()).getConstructor().newInstance();
-        @SuppressWarnings("unchecked") // both loaders share the JDK's interfaces
-        Function<List<String>, String> run = (Function<List<String>, String>) hunt;
-        return run.apply(where);
+    private String hunt(Mutant mutant, List<String> where) throws IOException {
+        Map<String, byte[]> mutated = MutantCompiler.compile(mutant);
+        MutantJvm jvm = idle.poll();
+        if (jvm == null) {
+            jvm = new MutantJvm(
+                    List.of(), List.of(Sources.testClassesOf("muster-core"), Sources.testClassesOf("muster-node")));
+        }
+        try {
+            return jvm.run(mutated, where, LIMIT);
+        } catch (IllegalStateException e) {
+            throw new IllegalStateException(mutant.id() + ": " + e.getMessage(), e);
+        } finally {
+            idle.add(jvm);
+        }
     }
 
     private static String killer(Future<String> hunt) throws Exception {
@@ -221,20 +240,14 @@ class MutationGateTest {
         }
     }
 
-    private static Path testClassesOf(String module) {
-        Path classes = Path.of("..", module, "target", "test-classes");
-        assertTrue(Files.isDirectory(classes), classes + " is missing: build the modules before this one as well");
-        return classes;
-    }
-
     private static URLClassLoader testClasses() throws IOException {
-        URL core = testClassesOf("muster-core").toUri().toURL();
-        URL node = testClassesOf("muster-node").toUri().toURL();
+        URL core = Sources.testClassesOf("muster-core").toUri().toURL();
+        URL node = Sources.testClassesOf("muster-node").toUri().toURL();
         return new URLClassLoader("tests", new URL[] {core, node}, ClassLoader.getPlatformClassLoader());
     }
 
     private static List<String> testsOf(String module) throws IOException {
-        Path classes = testClassesOf(module);
+        Path classes = Sources.testClassesOf(module);
         try (Stream<Path> files = Files.walk(classes)) {
             return files.map(file -> classes.relativize(file).toString())
                     .filter(name -> name.endsWith("Test.class") && !name.contains("$"))

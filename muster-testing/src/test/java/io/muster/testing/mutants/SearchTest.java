@@ -19,7 +19,7 @@ class SearchTest {
                 .filter(each -> each.id().equals(id))
                 .findFirst()
                 .orElseThrow();
-        MutantLoader loader = MutantLoader.of(mutant, ClassLoader.getPlatformClassLoader());
+        MutantLoader loader = new MutantLoader(MutantCompiler.compile(mutant), ClassLoader.getPlatformClassLoader());
         Object made = loader.loadClass(Search.class.getName()).getConstructor().newInstance();
         @SuppressWarnings("unchecked") // both loaders share the JDK's interfaces
         Function<List<String>, String> search = (Function<List<String>, String>) made;

@@ -2,7 +2,6 @@ package io.muster.testing.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.scale.Timeouts;
@@ -12,26 +11,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
  * Turns each mutant of {@code service-mutants.txt} into a test. This module cannot see the services, so {@code
  * ServiceMutationGateTest} in {@code muster-cdi} loads this class by name and runs the tests on its own class path.
  */
-public final class ServiceMutants implements Callable<List<DynamicTest>> {
+public final class ServiceMutants implements Callable<Stream<DynamicTest>> {
     private static final Path CATALOGUE = Path.of("../muster-testing/src/test/resources/service-mutants.txt");
     private static final Duration LIMIT = Timeouts.minutes(2);
 
-    private final ClassLoader tests = ServiceMutants.class.getClassLoader();
+    private final MutantJvm jvm = new MutantJvm(
+            List.of(Sources.testClassesOf("muster-testing"), Sources.testClassesOf("muster-services")), List.of());
     private final Set<String> passing = new HashSet<>();
-
     private final int half;
-
-    /** All tests share one copy of the unchanged classes, which is then loaded and compiled only once. */
-    private final MutantLoader unchanged = MutantLoader.unchanged(tests);
 
     /** Creates the tests of one half of the mutants, 0 or 1. The first half takes all that are selected by id. */
     public ServiceMutants(int half) {
@@ -44,7 +41,7 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
 
     /** Returns a test for each mutant that {@code muster.mutant} selects, or for all. */
     @Override
-    public List<DynamicTest> call() throws IOException {
+    public Stream<DynamicTest> call() throws IOException {
         List<Mutant> all = catalogue();
         String selection = System.getProperty("muster.mutant", "");
         List<String> known = all.stream().map(Mutant::id).toList();
@@ -57,7 +54,7 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
                 .filter(mutant -> ids.contains(mutant.id()) && sample.includes(mutant))
                 .filter(mutant -> half == (selection.isEmpty() ? halfOf(mutant) : 0))
                 .map(mutant -> DynamicTest.dynamicTest(mutant.id() + " " + mutant.fault(), () -> check(mutant)))
-                .toList();
+                .onClose(jvm::close);
     }
 
     /** Mutants with the same test are in the same half, so that the test runs unchanged only once. */
@@ -67,18 +64,15 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
 
     private void check(Mutant mutant) throws IOException {
         String test = mutant.tests().getFirst();
-        MutantLoader mutated = MutantLoader.of(mutant, tests);
+        Map<String, byte[]> mutated = MutantCompiler.compile(mutant);
         if (!passing.contains(test)) {
-            String variant = "without " + mutant.id();
-            // An earlier test may have left static state in the shared classes, which a mutant's own copy does not
-            // have.
             assertEquals(
                     "",
-                    run(test, unchanged, variant).isEmpty() ? "" : run(test, MutantLoader.unchanged(tests), variant),
+                    runUnchanged(test),
                     "the test of " + mutant.id() + " fails without the mutant, so it proves nothing");
             passing.add(test);
         }
-        String failure = run(test, mutated, "with " + mutant.id());
+        String failure = run(test, mutated);
         assertNotEquals(
                 "",
                 failure,
@@ -87,22 +81,17 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
         System.out.println(mutant.id() + " " + mutant.fault() + " -> " + failure);
     }
 
-    /**
-     * Returns the failure of a test, or an empty string. A timeout is an error and does not count as killing the
-     * mutant.
-     */
-    private static String run(String test, MutantLoader loader, String variant) {
-        return assertTimeoutPreemptively(
-                LIMIT,
-                () -> {
-                    Thread.currentThread().setContextClassLoader(loader);
-                    Object hunt = loader.loadClass(MutantRunner.class.getName())
-                            .getConstructor()
-                            .newInstance();
-                    @SuppressWarnings("unchecked") // both loaders share the interfaces of the platform
-                    Function<List<String>, String> run = (Function<List<String>, String>) hunt;
-                    return run.apply(List.of("test " + test));
-                },
-                test + " did not end " + variant);
+    private String runUnchanged(String test) throws IOException {
+        if (run(test, Map.of()).isEmpty()) {
+            return "";
+        }
+        // An earlier test may have left static state in the shared classes, which a mutant's own copy does not have.
+        jvm.close();
+        return run(test, Map.of());
+    }
+
+    /** Returns the failure of a test, or an empty string. */
+    private String run(String test, Map<String, byte[]> mutated) throws IOException {
+        return jvm.run(mutated, List.of("test " + test), LIMIT);
     }
 }

@@ -17,7 +17,7 @@ class ServiceMutantsTest {
     private static final List<String> MODULES = List.of("muster-services", "muster-cdi");
 
     @Test
-    void theSourceLinesThatEachPlantedBugReplacesStillExist() throws IOException {
+    void theTokensThatEachPlantedBugReplacesStillExist() throws IOException {
         assertAll(ServiceMutants.catalogue().stream()
                 .map(mutant -> () -> assertFalse(mutant.sources().isEmpty(), mutant.id())));
     }

@@ -29,7 +29,7 @@ class ShrinkTest {
                 .filter(each -> each.id().equals(id))
                 .findFirst()
                 .orElseThrow();
-        MutantLoader loader = MutantLoader.of(mutant, ClassLoader.getPlatformClassLoader());
+        MutantLoader loader = new MutantLoader(MutantCompiler.compile(mutant), ClassLoader.getPlatformClassLoader());
         Object made = loader.loadClass(Shrink.class.getName()).getConstructor().newInstance();
         @SuppressWarnings("unchecked") // both loaders share the JDK's interfaces
         Function<List<String>, String> mutated = (Function<List<String>, String>) made;

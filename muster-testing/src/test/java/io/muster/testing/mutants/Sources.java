@@ -31,13 +31,22 @@ final class Sources {
                     String path = root.relativize(file).toString().replaceFirst("\\.java$", "");
                     String type = path.replace(root.getFileSystem().getSeparator(), ".");
                     bySimpleName
-                            .computeIfAbsent(simpleName(type), unused -> new ArrayList<>())
+                            .computeIfAbsent(simpleName(type), _ -> new ArrayList<>())
                             .add(new Source(module, type, file));
                 });
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
+    }
+
+    /** Returns the directory of a module's compiled tests. */
+    static Path testClassesOf(String module) {
+        Path classes = Path.of("..", module, "target", "test-classes");
+        if (!Files.isDirectory(classes)) {
+            throw new IllegalStateException(classes + " is missing: build the modules before this one as well");
+        }
+        return classes;
     }
 
     private static String simpleName(String name) {
