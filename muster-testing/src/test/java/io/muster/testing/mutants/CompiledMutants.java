@@ -1,5 +1,6 @@
 package io.muster.testing.mutants;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
@@ -15,7 +16,11 @@ public final class CompiledMutants implements Callable<Stream<DynamicTest>> {
     @Override
     public Stream<DynamicTest> call() throws IOException {
         return Stream.concat(MutationGateTest.catalogue().stream(), ServiceMutants.catalogue().stream())
-                .map(mutant -> DynamicTest.dynamicTest(
-                        mutant.id(), () -> assertFalse(MutantCompiler.compile(mutant).isEmpty(), mutant.id())));
+                .map(mutant -> DynamicTest.dynamicTest(mutant.id(), () -> check(mutant)));
+    }
+
+    private static void check(Mutant mutant) throws IOException {
+        assertFalse(MutantCompiler.compile(mutant).isEmpty(), mutant.id());
+        assertDoesNotThrow(mutant::tests);
     }
 }

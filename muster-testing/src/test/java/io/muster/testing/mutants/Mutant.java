@@ -16,10 +16,10 @@ import java.util.Set;
  * @param id the id in the catalogue, such as MU13 or MS7
  * @param fault a one-sentence description of the bug
  * @param edits the source changes that introduce the bug
- * @param tests unit tests that may find it, with qualified class names
+ * @param testNames unit tests that may find it, as the catalogue names them
  * @param shows the script that must find it, at most one
  */
-record Mutant(String id, String fault, List<Edit> edits, List<String> tests, List<String> shows) {
+record Mutant(String id, String fault, List<Edit> edits, List<String> testNames, List<String> shows) {
     /**
      * A replacement of consecutive tokens in a source file.
      *
@@ -84,9 +84,7 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
             } else if (line.startsWith("shows ")) {
                 mutant.shows.add("script " + line.substring(6));
             } else if (line.startsWith("tests ")) {
-                for (String test : line.substring(6).split(" ", -1)) {
-                    mutant.tests.add(Sources.TESTS.qualify(test));
-                }
+                mutant.testNames.addAll(List.of(line.substring(6).split(" ", -1)));
             } else if (line.startsWith("- ") && !name.isEmpty()) {
                 if (replacing || mutant.edits.isEmpty()) {
                     mutant.edits.add(new Edit(name, new ArrayList<>(), new ArrayList<>()));
@@ -100,6 +98,19 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
                 return false;
             }
             return true;
+        }
+    }
+
+    /**
+     * Returns the unit tests that may find the mutant, with qualified class names.
+     *
+     * @throws IllegalStateException if a name does not denote exactly one class
+     */
+    List<String> tests() {
+        try {
+            return testNames.stream().map(Sources.TESTS::qualify).toList();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalStateException(id + ": " + e.getMessage(), e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.muster.testing.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -95,8 +96,10 @@ class MutationGateTest {
     /** Runs in every build, so that a refactoring cannot break the deep profile unnoticed. */
     @Test
     void everyPlantedBugStillAppliesToTheSourceAndEveryListedDetectingTestExists() throws Exception {
-        assertAll(catalogue().stream()
-                .map(mutant -> () -> assertFalse(mutant.sources().isEmpty(), mutant.id())));
+        assertAll(catalogue().stream().map(mutant -> () -> {
+            assertFalse(mutant.sources().isEmpty(), mutant.id());
+            assertDoesNotThrow(mutant::tests);
+        }));
         try (URLClassLoader tests = testClasses()) {
             killers()
                     .forEach((id, killer) ->
