@@ -168,6 +168,7 @@
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="apply">
+    <allow pkg="io.muster.apply"/>
     <allow pkg="io.muster.(raft|spi|read|codec|bytecode|release|inspect)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.codec.(msgpack|type|state|view)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
@@ -346,18 +347,12 @@
     <allow pkg="io.muster.(spi|read|codec|release|inspect|status)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.codec.(msgpack|type|state|view)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.bytecode"/>
-    <allow class="io.muster.apply.ForwardingApplyContext"/>
-    <allow class="io.muster.apply.WorkSource"/>
-    <allow class="io.muster.apply.JsonRollbacks"/>
+    <allow pkg="io.muster.apply.handler"/>
     <allow pkg="io.muster.options"/>
     <allow class="io.muster.apply.IdempotencyKeys"/>
-    <allow class="io.muster.apply.RefusingHandler"/>
     <allow class="io.muster.apply.ReleasedKeys"/>
     <allow class="io.muster.apply.NodeClock"/>
-    <allow class="io.muster.apply.LeadingHandler"/>
-    <allow class="io.muster.apply.UrgentCommands"/>
-    <allow class="io.muster.apply.NewerCommands"/>
-    <allow class="io.muster.log.AtomicFiles"/>
+    <allow class="io.muster.log.ChecksumLayout"/>
     <allow class="io.muster.log.FileDevice"/>
     <allow pkg="io.muster.service"/>
     <subpackage name="http">
@@ -386,9 +381,7 @@
     <allow pkg="io.muster.(spi|read|codec|release|inspect|status)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.codec.(msgpack|type|state|view)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.bytecode"/>
-    <allow class="io.muster.apply.ForwardingApplyContext"/>
-    <allow class="io.muster.apply.WorkSource"/>
-    <allow class="io.muster.apply.JsonRollbacks"/>
+    <allow pkg="io.muster.apply.handler"/>
     <allow pkg="io.muster.options"/>
     <allow pkg="io.muster.internal"/>
     <allow class="io.muster.apply.WriteLookup"/>

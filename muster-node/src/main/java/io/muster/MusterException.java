@@ -20,6 +20,9 @@ public class MusterException extends RuntimeException {
     private final boolean retryable;
     private final @Nullable CommandId commandId;
 
+    @SuppressWarnings("UnusedVariable") // the internal class RefusalKind reads and writes it
+    private transient @Nullable Object kind;
+
     /**
      * Creates an exception whose message starts with its error code.
      *

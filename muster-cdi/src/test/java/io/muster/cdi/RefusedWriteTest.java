@@ -44,7 +44,7 @@ class RefusedWriteTest {
         public void begin() {}
 
         @Override
-        public boolean pause(String limit, Duration retryAfter) {
+        public boolean pause(String limit, boolean heap, Duration retryAfter) {
             if (++refusals == 2) {
                 GATE.release();
             }

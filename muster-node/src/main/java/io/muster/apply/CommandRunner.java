@@ -2,6 +2,7 @@ package io.muster.apply;
 
 import io.muster.ApplyHaltedException;
 import io.muster.CommandRejectedException;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.view.Secrets;
 import io.muster.codec.view.SensitiveValues;
@@ -32,7 +33,7 @@ final class CommandRunner {
 
     CommandRunner(CommandHandler handler) {
         this.handler = handler;
-        this.build = ApplicationBuild.of(handler);
+        this.build = HandlerTraits.of(handler).build();
     }
 
     /**
@@ -172,7 +173,7 @@ final class CommandRunner {
         if (thrown instanceof OutOfMemoryError || thrown instanceof StackOverflowError) {
             return thrown;
         }
-        Inspectable view = Inspectable.of(handler);
+        Inspectable view = HandlerTraits.of(handler).state();
         List<String> secrets = new ArrayList<>();
         try {
             secrets.addAll(view.secrets(command));

@@ -1,5 +1,6 @@
 package io.muster.apply;
 
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.spi.CommandHandler;
@@ -284,8 +285,7 @@ public final class IdempotencyKeys {
     /** Removes the next row and returns true, or sets it aside if it must keep its result. */
     private boolean visit(KeyPages.Row next) {
         boolean stays = !next.mayShrink()
-                || (handler instanceof RefusingHandler source
-                        && source.isRefusal(next.stored().result()));
+                || HandlerTraits.of(handler).service().isRefusal(next.stored().result());
         rows.visit(stays);
         subtract(stays ? null : next);
         return !stays;

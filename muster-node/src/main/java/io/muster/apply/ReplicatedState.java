@@ -4,6 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
 import io.muster.CommandRejectedException;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.msgpack.Packer;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
@@ -407,7 +408,7 @@ public final class ReplicatedState {
 
     private void postponeExpiry(long term) {
         long recovery = ApplyContext.recoveryOf(term);
-        long lead = handler instanceof LeadingHandler leading ? leading.clockLead() : 0;
+        long lead = HandlerTraits.of(handler).service().clockLead();
         long skipped = recovery * 1000 + lead - logMillis;
         if (recovery > ApplyContext.recoveryOf(term - 1) && skipped > 0) {
             keys.extend(skipped);

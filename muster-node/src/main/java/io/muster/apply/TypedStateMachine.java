@@ -5,6 +5,9 @@ import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
 import io.muster.StateMachine;
+import io.muster.apply.handler.HandlerTraits;
+import io.muster.apply.handler.ServiceRules;
+import io.muster.apply.handler.WorkSource;
 import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.codec.Codecs;
 import io.muster.codec.CommandSchema;
@@ -26,7 +29,6 @@ import io.muster.inspect.Rewindable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.release.HookBuffers;
-import io.muster.spi.CommandHandler;
 import io.muster.spi.QueryHandler;
 import io.muster.spi.StateWriter;
 import java.io.InputStream;
@@ -45,20 +47,14 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #apply} is confined to the applier;
  * {@link #encode} and {@link #result} are thread-safe.
  */
-public final class TypedStateMachine
-        implements CommandHandler,
-                ApplicationCode.Provider,
-                ApplicationBuild.Provider,
-                Inspectable,
-                Rewindable,
-                RecentFailures.Provider {
+public final class TypedStateMachine implements HandlerTraits.Provider, Inspectable, Rewindable {
 
     private final StateMachine<Object, @Nullable Object> machine;
     private final TypeCodec<Object> commands;
     private final TypedResults results;
     private final @Nullable TypedQueries queries;
     private final MachineState state;
-    private final ApplicationBuild build;
+    private final HandlerTraits traits;
     private final RecentFailures recent = new RecentFailures();
     private final HookBuffers buffers = new HookBuffers();
     /** Why only a new process can load a state, or null. */
@@ -76,7 +72,7 @@ public final class TypedStateMachine
         this.commands = signature.input();
         this.results = signature.output();
         this.queries = queries;
-        this.build = new ApplicationBuild(
+        ApplicationBuild build = new ApplicationBuild(
                 () -> Fingerprint.then(
                         ReleaseFingerprint.of(machine.getClass()),
                         Fingerprint.of(Objects.requireNonNullElse(machine.codeVersion(), ""))),
@@ -86,6 +82,11 @@ public final class TypedStateMachine
         if (MachineState.overrides(machine, "batchApplied", long.class, long.class, long.class)) {
             buffers.record(machine.getClass(), machine, state instanceof MachineState.ByParts, field -> false);
         }
+        String version = machine.codeVersion();
+        ApplicationCode code = version == null || state.unsavable() != null
+                ? null
+                : new TypedCode(machine.getClass(), version, commands, state, buffers);
+        this.traits = new HandlerTraits(code, build, this, this, WorkSource.NONE, recent, ServiceRules.NONE);
     }
 
     /**
@@ -170,11 +171,6 @@ public final class TypedStateMachine
     }
 
     @Override
-    public RecentFailures recentFailures() {
-        return recent;
-    }
-
-    @Override
     public byte[] apply(byte[] command, ApplyContext context) {
         Object decoded;
         try {
@@ -233,12 +229,9 @@ public final class TypedStateMachine
         }
     }
 
-    @Override
-    public @Nullable ApplicationCode applicationCode() {
-        String name = machine.codeVersion();
-        return name == null || state.unsavable() != null
-                ? null
-                : new TypedCode(machine.getClass(), name, commands, state, buffers);
+    /** Returns the exceptions behind the latest results. */
+    public RecentFailures recentFailures() {
+        return recent;
     }
 
     /** Returns the wrapped state machine. */
@@ -258,7 +251,7 @@ public final class TypedStateMachine
             return machine.getClass().getSimpleName() + ".apply("
                     + (decoded == null ? null : decoded.getClass().getSimpleName()) + ")";
         } catch (MalformedValueException e) {
-            return CommandHandler.super.describe(command);
+            return HandlerTraits.Provider.super.describe(command);
         } catch (Error e) {
             // Decoding runs the application's constructors, and this may be the command that has failed in one.
             return "the decoding of a command for " + machine.getClass().getSimpleName();
@@ -377,7 +370,7 @@ public final class TypedStateMachine
     }
 
     @Override
-    public ApplicationBuild applicationBuild() {
-        return build;
+    public HandlerTraits traits() {
+        return traits;
     }
 }

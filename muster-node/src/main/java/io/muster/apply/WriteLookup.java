@@ -7,6 +7,7 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.RequestException;
 import io.muster.Requests;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.RecentFailures;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
@@ -184,7 +185,7 @@ public record WriteLookup(Host host, Group group, @Nullable Requests requests, R
             return NOTHING;
         }
         if (in.integer(FAILURES, RESULT) == FAILURES) {
-            RecentFailures table = RecentFailures.of(source.handler);
+            RecentFailures table = HandlerTraits.of(source.handler).failures();
             return table == null ? NOTHING : table.encode(in.integer());
         }
         Stored stored = source.state.keys().result(in.string(), source.state.logMillis());

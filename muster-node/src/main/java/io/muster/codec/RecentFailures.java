@@ -3,7 +3,6 @@ package io.muster.codec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
-import io.muster.spi.CommandHandler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,13 +29,6 @@ public final class RecentFailures {
 
     private final SequencedMap<Long, List<Thrown>> byIndex = new LinkedHashMap<>();
     private long weight;
-
-    /** A state machine that keeps such a table. */
-    public interface Provider {
-        /** Returns the table, or null if this handler only wraps one that has none. */
-        @Nullable
-        RecentFailures recentFailures();
-    }
 
     /** The exception of one write. */
     public static final class Thrown {
@@ -101,11 +93,6 @@ public final class RecentFailures {
             Deque<Thrown> equal = byOutcome.isEmpty() ? null : byOutcome.get(Arrays.hashCode(outcome));
             return equal == null ? null : equal.poll();
         }
-    }
-
-    /** Returns the table of a handler, or null if it has none. */
-    public static @Nullable RecentFailures of(CommandHandler handler) {
-        return handler instanceof Provider provider ? provider.recentFailures() : null;
     }
 
     /** Records the exception that became an outcome of an entry, and forgets the oldest entries if necessary. */

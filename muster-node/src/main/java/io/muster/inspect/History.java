@@ -86,6 +86,9 @@ public interface History {
     /** Returns the handler of a local replica. */
     Rewindable codeOf(String group);
 
+    /** Returns the handler of a group that has a history. */
+    CommandHandler handlerOf(String group);
+
     /** Deletes the retained files durably, and ends a running rewind. History begins again at each newest snapshot. */
     CompletableFuture<Boolean> erase();
 

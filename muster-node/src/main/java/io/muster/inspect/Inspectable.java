@@ -7,10 +7,13 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * A command handler whose state is in fields that Muster saves. A handler that wraps another delegates to it. The
+ * The view of a handler's state, if that is in fields that Muster saves. The
  * methods are called while no command is being applied.
  */
 public interface Inspectable {
+    /** The view of a state that Muster does not know. */
+    Inspectable NONE = List::of;
+
     /** Returns the beans, or the state machine, that hold the state. */
     List<StateObject> stateObjects();
 
@@ -38,10 +41,5 @@ public interface Inspectable {
      */
     default LongSupplier freezeDigest() {
         throw new IllegalStateException("the state cannot be frozen");
-    }
-
-    /** Returns the view of any handler. It is empty if Muster does not know the handler's state. */
-    static Inspectable of(CommandHandler handler) {
-        return handler instanceof Inspectable known ? known : List::of;
     }
 }

@@ -5,12 +5,14 @@ import io.muster.spi.CommandHandler;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A command handler whose past can be listed and rebuilt. A handler that wraps another delegates to it. Thread-safe.
- */
+/** The means to list and rebuild the past of a command handler. Thread-safe. */
 public interface Rewindable {
+    /** The means of a handler that cannot be rewound. */
+    Rewindable NONE = new Rewindable() {};
+
     /** The id of the command that imports lines into a bean. No method can have it. */
     String IMPORT = "@import";
 
@@ -42,8 +44,29 @@ public interface Rewindable {
         return false;
     }
 
-    /** Returns the view of any handler. */
-    static Rewindable of(CommandHandler handler) {
-        return handler instanceof Rewindable known ? known : new Rewindable() {};
+    /** Returns a view that passes each copy through {@code wrap} before its use. */
+    default Rewindable wrappingCopies(UnaryOperator<CommandHandler> wrap) {
+        Rewindable inner = this;
+        return new Rewindable() {
+            @Override
+            public @Nullable Call callOf(byte[] command) {
+                return inner.callOf(command);
+            }
+
+            @Override
+            public void withCopy(Consumer<CommandHandler> use) {
+                inner.withCopy(copy -> use.accept(wrap.apply(copy)));
+            }
+
+            @Override
+            public boolean awaitsMigration() {
+                return inner.awaitsMigration();
+            }
+
+            @Override
+            public boolean isImport(byte[] command) {
+                return inner.isImport(command);
+            }
+        };
     }
 }

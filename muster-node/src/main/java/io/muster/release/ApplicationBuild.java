@@ -2,7 +2,6 @@ package io.muster.release;
 
 import io.muster.codec.CommandSchema;
 import io.muster.codec.msgpack.MalformedValueException;
-import io.muster.spi.CommandHandler;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -24,18 +23,6 @@ public record ApplicationBuild(
     /** Creates a build that decodes a command only when it runs it. */
     public ApplicationBuild(LongSupplier fingerprint, CommandSchema commands, Supplier<@Nullable CodeOutline> outline) {
         this(fingerprint, commands, outline, command -> {});
-    }
-
-    /** A command handler that may know its build. A wrapping handler delegates to the handler that it wraps. */
-    public interface Provider {
-        /** Returns the handler's build, or null if it is not known. Any thread may call this. */
-        @Nullable
-        ApplicationBuild applicationBuild();
-    }
-
-    /** Returns the build of a handler, or null for a handler of Muster's own or of plain bytes. */
-    public static @Nullable ApplicationBuild of(CommandHandler handler) {
-        return handler instanceof Provider provider ? provider.applicationBuild() : null;
     }
 
     /**

@@ -18,22 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ApplicationCode {
 
-    /** A command handler that may take part in releases. A wrapping handler delegates to the one that it wraps. */
-    interface Provider {
-        /** Returns the handler's code, or null if it does not take part. */
-        @Nullable
-        ApplicationCode applicationCode();
-    }
-
     /** A call of {@link CommandHandler#load} on the group's outermost handler. */
     interface Load {
         /** Makes the call. */
         void run() throws IOException;
-    }
-
-    /** Returns the code of a handler, or null if it does not take part in releases. */
-    static @Nullable ApplicationCode of(CommandHandler handler) {
-        return handler instanceof Provider provider ? provider.applicationCode() : null;
     }
 
     /**

@@ -4,7 +4,6 @@ import io.muster.codec.Codecs;
 import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.type.Losses;
-import io.muster.spi.CommandHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,9 +81,8 @@ public record CodeOutline(
         static final TypeCodec<Stored> CODEC = new Codecs(List.of()).of(Stored.class, "outline");
     }
 
-    /** Returns the outline of a handler, or null if it has none. */
-    public static @Nullable CodeOutline of(CommandHandler handler) {
-        ApplicationBuild build = ApplicationBuild.of(handler);
+    /** Returns the outline of a build, or null if it has none. */
+    public static @Nullable CodeOutline of(@Nullable ApplicationBuild build) {
         return build == null ? null : build.outline().get();
     }
 

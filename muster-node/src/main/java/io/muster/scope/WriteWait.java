@@ -23,8 +23,8 @@ public abstract class WriteWait {
     /** Records that a write begins. Calls may nest, and each needs one {@link #end}. */
     public abstract void begin();
 
-    /** Waits after a refusal, and returns whether the write is to be sent again. */
-    public abstract boolean pause(String refusal, Duration retryAfter);
+    /** Waits after a refusal for the heap or for load, and returns whether the write is to be sent again. */
+    public abstract boolean pause(String refusal, boolean heap, Duration retryAfter);
 
     /** Returns whether the work has been interrupted, cancelled or moved, so that no write is sent again. */
     public abstract boolean isOver();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.StateMachine;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.release.ApplicationCode;
 import io.muster.release.CodeOutline;
@@ -66,7 +67,7 @@ class MachineIdentityTest {
         tally = loader.loadClass("shop.Tally");
         machine =
                 TypedStateMachine.of((StateMachine<?, ?>) tally.getConstructor().newInstance());
-        code = ApplicationCode.of(machine);
+        code = HandlerTraits.of(machine).code();
     }
 
     @AfterEach
@@ -75,7 +76,7 @@ class MachineIdentityTest {
     }
 
     private CodeOutline outline(long fingerprint) {
-        CodeOutline outline = CodeOutline.of(machine);
+        CodeOutline outline = CodeOutline.of(machine.traits().build());
         outline.operations().put("", new CodeOutline.Operation(true, "", 0, fingerprint, List.of(), List.of()));
         return outline;
     }

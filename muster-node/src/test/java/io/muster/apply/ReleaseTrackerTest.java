@@ -58,7 +58,7 @@ class ReleaseTrackerTest {
         Node(long factor) {
             machine = new Sum(factor);
             handler = TypedStateMachine.of(machine);
-            release = new LocalRelease(handler.applicationCode(), "", () -> 0);
+            release = new LocalRelease(handler.traits().code(), "", () -> 0);
             state = new ReplicatedState("g", handler, ApplyLimits.DEFAULT, release);
         }
 

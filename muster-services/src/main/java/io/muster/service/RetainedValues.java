@@ -5,7 +5,9 @@ import io.muster.Group;
 import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.apply.handler.ForwardingHandler;
 import io.muster.inspect.Erasure;
+import io.muster.inspect.History;
 import io.muster.internal.NodeInternals;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.Waits;
@@ -66,8 +68,9 @@ record RetainedValues(Services services) {
 
     private boolean hasBacklog(String group) {
         try {
-            return NodeInternals.of(services.node()).replicas().history().codeOf(group) instanceof ChangeSource source
-                    && source.holdsAny();
+            History history = NodeInternals.of(services.node()).replicas().history();
+            ChangeSource source = ForwardingHandler.find(history.handlerOf(group), ChangeSource.class);
+            return source != null && source.holdsAny();
         } catch (ServiceException noLocalBeans) {
             return false;
         }

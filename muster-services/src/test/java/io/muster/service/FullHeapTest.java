@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.ApplyContext;
 import io.muster.OverloadedException;
 import io.muster.WriteOptions;
-import io.muster.apply.WorkSource;
+import io.muster.apply.handler.HandlerTraits;
+import io.muster.apply.handler.WorkSource;
 import io.muster.heap.HeapBudget;
-import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -45,8 +45,13 @@ class FullHeapTest {
     private SimNodes sim;
 
     /** Holds as many bytes as its additions had. A deletion frees one MiB. */
-    private static final class Store implements CommandHandler, WorkSource {
+    private static final class Store implements HandlerTraits.Provider, WorkSource {
         long bytes;
+
+    @Override
+    public HandlerTraits traits() {
+        return HandlerTraits.NONE.with(this);
+    }
 
         @Override
         public byte[] apply(byte[] command, ApplyContext context) {

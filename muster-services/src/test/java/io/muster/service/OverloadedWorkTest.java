@@ -24,6 +24,7 @@ import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.spi.CommandHandler;
+import io.muster.status.RefusalKind;
 import io.muster.testing.sim.BlockingWrites;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -71,7 +72,7 @@ class OverloadedWorkTest {
         @Override
         public String fault(byte[] command) {
             if (limit != null && command[0] == 'b') {
-                throw new OverloadedException(limit, ofSeconds(1), null);
+                throw (limit.equals(HEAP) ? RefusalKind.HEAP : limit.equals(LOAD) ? RefusalKind.LOAD : RefusalKind.OTHER).overload(limit, ofSeconds(1), null);
             }
             return null;
         }

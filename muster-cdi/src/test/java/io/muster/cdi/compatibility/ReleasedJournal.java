@@ -10,6 +10,7 @@ import io.muster.Consistency;
 import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.WriteOptions;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.cdi.Container;
 import io.muster.cdi.Migrate;
 import io.muster.cdi.Read;
@@ -58,7 +59,7 @@ final class ReleasedJournal implements AutoCloseable {
     private final Map<String, Journal> journals = new TreeMap<>();
 
     /** Stores each line with the version of the code that has applied it. */
-    private static final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.Provider {
+    private static final class Journal implements HandlerTraits.Provider, ApplicationCode {
         private final List<String> lines = new ArrayList<>();
         private final String version;
 
@@ -90,10 +91,10 @@ final class ReleasedJournal implements AutoCloseable {
             lines.addAll(new String(in.readAllBytes(), UTF_8).lines().toList());
         }
 
-        @Override
-        public ApplicationCode applicationCode() {
-            return this;
-        }
+    @Override
+    public HandlerTraits traits() {
+        return HandlerTraits.NONE.with(this, null);
+    }
 
         @Override
         public long fingerprint() {

@@ -5,10 +5,9 @@ import io.muster.MusterNode;
 import io.muster.StateMachine;
 import io.muster.WriteOptions;
 import io.muster.apply.TypedStateMachine;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.state.Precopy;
-import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
-import io.muster.spi.CommandHandler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,12 +21,12 @@ import java.util.stream.IntStream;
  * the names of its classes and fields, so change none.
  */
 final class ReleasedPrices
-        implements CommandHandler, ApplicationCode, ApplicationCode.Provider, ApplicationBuild.Provider {
+        implements HandlerTraits.Provider, ApplicationCode {
     static final int ITEMS = 20_000;
 
     final Prices prices = new Prices();
     private final TypedStateMachine typed = TypedStateMachine.of(prices);
-    private final ApplicationCode code = typed.applicationCode();
+    private final ApplicationCode code = typed.traits().code();
     private final String version;
     private final Runnable onPrecopy;
     private final Runnable onChanges;
@@ -81,13 +80,8 @@ final class ReleasedPrices
     }
 
     @Override
-    public ApplicationCode applicationCode() {
-        return this;
-    }
-
-    @Override
-    public ApplicationBuild applicationBuild() {
-        return typed.applicationBuild();
+    public HandlerTraits traits() {
+        return HandlerTraits.NONE.with(this, typed.traits().build());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.muster.ApplyContext;
 import io.muster.MusterException;
 import io.muster.Sensitive;
 import io.muster.ServiceException;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.cdi.ApplyBatch;
 import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
@@ -16,7 +17,6 @@ import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.inspect.History;
-import io.muster.inspect.Inspectable;
 import io.muster.internal.NodeInternals;
 import io.muster.service.job.Jobs;
 import io.muster.testing.Sim;
@@ -137,7 +137,7 @@ class RewoundBeansTest {
                 index,
                 null,
                 WAIT,
-                past -> Inspectable.of(past.handler()).stateObjects().stream()
+                past -> HandlerTraits.of(past.handler()).state().stateObjects().stream()
                         .filter(bean -> bean.instance() instanceof Club)
                         .flatMap(bean -> ((Club) bean.instance()).members().stream())
                         .toList());

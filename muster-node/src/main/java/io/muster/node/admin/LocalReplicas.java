@@ -2,9 +2,9 @@ package io.muster.node.admin;
 
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.view.StateObject;
 import io.muster.inspect.History;
-import io.muster.inspect.Inspectable;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.node.client.ReplicaQuery;
 import io.muster.node.components.NodeComponents;
@@ -70,6 +70,6 @@ final class LocalReplicas implements ReplicaAccess {
     }
 
     private static List<StateObject> objects(LocalGroup group) {
-        return Inspectable.of(group.state().handler()).stateObjects();
+        return HandlerTraits.of(group.state().handler()).state().stateObjects();
     }
 }

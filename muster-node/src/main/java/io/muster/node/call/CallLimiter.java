@@ -6,6 +6,7 @@ import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.node.threads.UnqueuedLock;
+import io.muster.status.RefusalKind;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -145,8 +146,8 @@ public final class CallLimiter implements CallSlots {
         return switch (admission) {
             case ADMITTED -> null;
             case SHUT -> Objects.requireNonNull(shut).apply(id);
-            case NO_BYTES -> new OverloadedException("muster.limits.inflight-bytes=" + bytesMax, RETRY_AFTER, id);
-            case NO_SLOT -> new OverloadedException("muster.limits.queue=" + callsMax, RETRY_AFTER, id);
+            case NO_BYTES -> RefusalKind.LOAD.overload("muster.limits.inflight-bytes=" + bytesMax, RETRY_AFTER, id);
+            case NO_SLOT -> RefusalKind.LOAD.overload("muster.limits.queue=" + callsMax, RETRY_AFTER, id);
         };
     }
 

@@ -2,6 +2,7 @@ package io.muster.node.call;
 
 import io.muster.CommandId;
 import io.muster.OverloadedException;
+import io.muster.status.RefusalKind;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
@@ -105,7 +106,7 @@ public final class NodeSessions {
         }
         return refusal.commandId().isEmpty()
                 ? refusal
-                : new OverloadedException(refusal.limit(), refusal.retryAfter().orElseThrow(), spareId(timeout, now));
+                : RefusalKind.of(refusal).overload(refusal.limit(), refusal.retryAfter().orElseThrow(), spareId(timeout, now));
     }
 
     private synchronized CommandId spareId(Duration timeout, long now) {

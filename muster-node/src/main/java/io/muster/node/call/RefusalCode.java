@@ -15,10 +15,11 @@ import io.muster.SessionExpiredException;
 import io.muster.StorageException;
 import io.muster.heap.HeapBudget;
 import io.muster.raft.Payload;
+import io.muster.status.RefusalKind;
 import io.muster.wire.Call;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -27,11 +28,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reason for which a leader refuses a forwarded call. The reply carries its number, and the leader's message for
- * people to read.
+ * The reason for which a leader refuses a forwarded call. The reply carries its number and the leader's message.
  *
- * <p>A node that sends no number recognizes a refusal by its message. So each message must keep the prefix and the
- * phrase that its constant names. A node that receives an unknown number also falls back on the message.
+ * <p>The receiver reads the {@link RefusalKind} and the time to wait from the message, and also the code if it does not
+ * know the number. So each message must keep the prefix and the phrase that its constant names.
  */
 public enum RefusalCode {
     // The order matters: of two constants with the same message prefix, the more specific one comes first.
@@ -64,7 +64,7 @@ public enum RefusalCode {
     /** The prefix of {@code OverloadedException.limit()} that identifies a {@link #KEYS_FULL} refusal. */
     public static final String KEYS_FULL_PHRASE = "the table of idempotency keys";
 
-    /** The prefix for a full backlog of work. It shares {@link #KEYS_FULL}, which older nodes do not retry either. */
+    /** The prefix for a full backlog of work. It shares {@link #KEYS_FULL}, because no node retries it. */
     public static final String BACKLOG_PHRASE = "the backlog of the work that writes have started";
 
     /** The limit of a write that would miss its deadline. It also shares {@link #KEYS_FULL}. */
@@ -73,7 +73,7 @@ public enum RefusalCode {
     /** The limit of a standing queue, for callers that do not want to wait. */
     public static final String STANDING_PHRASE = "the leader's queue of writes (muster.limits.when-full=refuse)";
 
-    /** The limit of a {@link #FORWARDED_FULL} refusal, which older nodes take for {@link #OVERLOADED}. */
+    /** The limit of a {@link #FORWARDED_FULL} refusal. */
     public static final String FORWARDED_PHRASE = "the leader's queue of forwarded writes";
 
     /**
@@ -85,16 +85,12 @@ public enum RefusalCode {
     /** The end of the message of an {@link OverloadedException}, which carries its time to wait. */
     private static final Pattern WAIT = Pattern.compile(" is full, retry in (\\d{1,15}) ms");
 
-    /** The limits that relax when other calls end or the heap has free space. Other limits bound what is stored. */
-    private static final List<String> LOAD_AND_HEAP = List.of(
-            DEADLINE_PHRASE,
-            STANDING_PHRASE,
-            FORWARDED_PHRASE,
-            "muster.limits.queue",
-            "muster.limits.inflight-bytes",
-            "uncommitted bytes",
-            "proposals of the leader",
-            HeapBudget.FULL_PHRASE);
+    /** The phrases by which a leader's message names a kind that its number does not tell. */
+    private static final Map<String, RefusalKind> KINDS = Map.of(
+            DEADLINE_PHRASE, RefusalKind.DEADLINE,
+            HeapBudget.FULL_PHRASE, RefusalKind.HEAP,
+            KEYS_FULL_PHRASE, RefusalKind.STORED,
+            BACKLOG_PHRASE, RefusalKind.STORED);
 
     private final int number;
     private final String start;
@@ -131,12 +127,12 @@ public enum RefusalCode {
     public static RefusalCode of(MusterException refusal) {
         return switch (refusal) {
             case UnknownCommandException unknown -> UNKNOWN_COMMAND;
-            case OverloadedException full when full.limit().startsWith(FORWARDED_PHRASE) -> FORWARDED_FULL;
             case OverloadedException full ->
-                Stream.of(KEYS_FULL_PHRASE, BACKLOG_PHRASE, DEADLINE_PHRASE, HeapBudget.FULL_PHRASE)
-                                .anyMatch(full.limit()::startsWith)
-                        ? KEYS_FULL
-                        : OVERLOADED;
+                switch (RefusalKind.of(full)) {
+                    case FORWARDED -> FORWARDED_FULL;
+                    case DEADLINE, HEAP, STORED -> KEYS_FULL;
+                    case LOAD, OTHER -> OVERLOADED;
+                };
             case CommandRejectedException rejected ->
                 rejected.reason() == CommandRejectedException.Reason.NOT_ENCODABLE ? NOT_ENCODABLE : TOO_LARGE;
             case MembershipException change ->
@@ -156,11 +152,19 @@ public enum RefusalCode {
         });
     }
 
-    /** Returns whether this node or a leader, of any version, has refused a write for load or for the heap. */
-    public static boolean isLoadOrHeap(MusterException refusal) {
-        // A leader is not ready while it measures the heap.
-        return (refusal instanceof OverloadedException || refusal instanceof NotReadyException)
-                && LOAD_AND_HEAP.stream().anyMatch(refusal.getMessage()::contains);
+    /** Returns the kind of a leader's refusal with this code. No other place reads a kind from a message. */
+    private RefusalKind kindIn(String message) {
+        return switch (this) {
+            case OVERLOADED -> RefusalKind.LOAD;
+            case FORWARDED_FULL -> RefusalKind.FORWARDED;
+            case KEYS_FULL, NOT_READY ->
+                KINDS.entrySet().stream()
+                        .filter(phrase -> message.contains(phrase.getKey()))
+                        .map(Map.Entry::getValue)
+                        .findAny()
+                        .orElse(RefusalKind.OTHER);
+            default -> RefusalKind.OTHER;
+        };
     }
 
     private static Optional<RefusalCode> first(Predicate<RefusalCode> test) {
@@ -211,7 +215,9 @@ public enum RefusalCode {
 
     /** Returns the exception for a caller whose forwarded call the leader has refused. */
     public static MusterException exception(Call.Reply reply, @Nullable CommandId id, Duration election) {
-        return of(reply).exception("the leader says: ", message(reply), id, election);
+        RefusalCode code = of(reply);
+        String message = message(reply);
+        return code.kindIn(message).mark(code.exception("the leader says: ", message, id, election));
     }
 
     /** Returns a copy of a refusal for another call, which fails for the same reason. */
@@ -219,7 +225,8 @@ public enum RefusalCode {
             MusterException refusal, String source, @Nullable CommandId id, Duration election) {
         String message = refusal.getMessage();
         int end = message.lastIndexOf(" [command ");
-        return of(refusal).exception(source, end < 0 ? message : message.substring(0, end), id, election);
+        return RefusalKind.of(refusal)
+                .mark(of(refusal).exception(source, end < 0 ? message : message.substring(0, end), id, election));
     }
 
     private static Duration waitIn(String message) {

@@ -8,8 +8,8 @@ import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.NotLeaderException;
 import io.muster.NotReadyException;
-import io.muster.OverloadedException;
 import io.muster.raft.Refusal;
+import io.muster.status.RefusalKind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.LongFunction;
@@ -43,7 +43,7 @@ public final class RefusalMapper {
                         "node " + name(nameOf, member) + " holds the log up to " + held + " and needs " + needed
                                 + " before it can vote");
             case Refusal.BadChange(String why) -> new MembershipException(MembershipException.Reason.IMPOSSIBLE, why);
-            case Refusal.Overloaded(String limit) -> new OverloadedException(limit, SOON, id);
+            case Refusal.Overloaded(String limit) -> RefusalKind.LOAD.overload(limit, SOON, id);
             case Refusal.TooLarge(int bytes, int max) -> tooLarge(bytes, max, id);
             case Refusal.Halted(String reason) -> new NotReadyException(Phase.HALTED, reason, id);
         };

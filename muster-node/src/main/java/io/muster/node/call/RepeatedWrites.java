@@ -3,6 +3,7 @@ package io.muster.node.call;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.apply.Envelope;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -129,7 +130,7 @@ public final class RepeatedWrites {
         refuses = refusesUntil - now > 0;
         try {
             List<byte[]> commands = Envelope.commands(envelope.toArray());
-            ApplicationBuild build = decodesUntil - now > 0 ? ApplicationBuild.of(handler) : null;
+            ApplicationBuild build = decodesUntil - now > 0 ? HandlerTraits.of(handler).build() : null;
             for (byte[] command : commands) {
                 if (build != null && build.rejection(command) != null) {
                     recordRejection();

@@ -16,8 +16,7 @@ public final class UnknownCommandException extends NotReadyException {
     private final NotReadyException plain;
 
     /**
-     * Creates the refusal. Nodes that read no {@link RefusalCode} number recognize it by the fixed phrase between
-     * {@code who} and {@code what}.
+     * Creates the refusal. The phrase between {@code who} and {@code what} is fixed; see {@link RefusalCode}.
      */
     public UnknownCommandException(String who, String what, @Nullable CommandId id) {
         this(who + " " + RefusalCode.UNKNOWN_COMMAND_PHRASE + what, id);

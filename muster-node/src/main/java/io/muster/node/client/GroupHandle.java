@@ -17,7 +17,8 @@ import io.muster.WriteOptions;
 import io.muster.apply.BulkFormat;
 import io.muster.apply.Envelope;
 import io.muster.apply.TypedStateMachine;
-import io.muster.apply.UrgentCommands;
+import io.muster.apply.handler.ForwardingHandler;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.config.RuntimeKeys;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.CallFuture;
@@ -42,6 +43,7 @@ import io.muster.scope.AcceptedWork;
 import io.muster.scope.OwnKeys;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.Tracer;
+import io.muster.status.RefusalKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -262,7 +264,7 @@ public final class GroupHandle implements Group {
     }
 
     private CallSlots slotsFor(byte[] command) {
-        return handler instanceof UrgentCommands source && admission.isHalfFull() && source.isUrgent(command)
+        return admission.isHalfFull() && HandlerTraits.of(handler).service().isUrgent(command)
                 ? urgent
                 : admission;
     }
@@ -364,7 +366,7 @@ public final class GroupHandle implements Group {
             return shut;
         }
         admission.leave(0);
-        return new OverloadedException("muster.limits.queue", Duration.ofMillis(100), callId);
+        return RefusalKind.LOAD.overload("muster.limits.queue", Duration.ofMillis(100), callId);
     }
 
     @Override
@@ -414,7 +416,8 @@ public final class GroupHandle implements Group {
     }
 
     TypedStateMachine typed() {
-        if (handler instanceof TypedStateMachine typed) {
+        TypedStateMachine typed = ForwardingHandler.find(handler, TypedStateMachine.class);
+        if (typed != null) {
             return typed;
         }
         throw new IllegalStateException(

@@ -4,7 +4,6 @@ import io.muster.CallInterruptedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
-import io.muster.OverloadedException;
 import io.muster.ReadTimeoutException;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.CallFuture;
@@ -25,6 +24,7 @@ import io.muster.node.threads.SystemThreads;
 import io.muster.read.ReadOptions;
 import io.muster.read.SessionTokenException;
 import io.muster.read.StaleReadException;
+import io.muster.status.RefusalKind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -385,7 +385,7 @@ public final class GroupReads {
             throw why;
         }
         admission.leave(0);
-        throw new OverloadedException("muster.limits.queue", Duration.ofMillis(100), null);
+        throw RefusalKind.LOAD.overload("muster.limits.queue", Duration.ofMillis(100), null);
     }
 
     /**

@@ -6,8 +6,8 @@ import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.WriteOptions;
-import io.muster.node.call.RefusalCode;
 import io.muster.scope.WriteWait;
+import io.muster.status.RefusalKind;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -70,10 +70,9 @@ final class WriteResender {
             return ++timeouts < TIMEOUTS_MAX && !wait.isOver();
         }
         timeouts = 0;
-        if (!RefusalCode.isLoadOrHeap(failure)) {
-            return false;
-        }
-        return wait.pause(failure.getMessage(), failure.retryAfter().orElse(Duration.ZERO));
+        RefusalKind kind = RefusalKind.of(failure);
+        return kind.isLoadOrHeap()
+                && wait.pause(failure.getMessage(), kind == RefusalKind.HEAP, failure.retryAfter().orElse(Duration.ZERO));
     }
 
     /** A refusal says nothing about an earlier send. A conflict does, because every send has the same command. */

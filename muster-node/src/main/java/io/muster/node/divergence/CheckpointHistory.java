@@ -1,5 +1,6 @@
 package io.muster.node.divergence;
 
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.CopyBudget;
 import io.muster.codec.StateFindings;
 import io.muster.inspect.Inspectable;
@@ -203,7 +204,7 @@ final class CheckpointHistory {
     }
 
     private boolean isHashedLater() {
-        return Boolean.TRUE.equals(attempt(lease(), Inspectable.of(state.handler())::isHashedLater));
+        return Boolean.TRUE.equals(attempt(lease(), HandlerTraits.of(state.handler()).state()::isHashedLater));
     }
 
     private CopyBudget.Lease lease() {
@@ -294,7 +295,7 @@ final class CheckpointHistory {
             return true;
         }
         long began = context.now();
-        Inspectable handler = Inspectable.of(state.handler());
+        Inspectable handler = HandlerTraits.of(state.handler()).state();
         boolean urgent = suspicious || requested;
         if (!isHashedLater()) {
             return false;
@@ -356,7 +357,7 @@ final class CheckpointHistory {
 
     /** Estimates the bytes that a digest must hash on the applier, while calls wait. */
     private long bytes() {
-        Long bytes = attempt(lease(), () -> Inspectable.of(state.handler()).stateObjects().stream()
+        Long bytes = attempt(lease(), () -> HandlerTraits.of(state.handler()).state().stateObjects().stream()
                 .mapToLong(each -> each.state().bytesHashedAtOnce(each.instance()))
                 .sum());
         return bytes == null ? 0 : bytes;
@@ -398,7 +399,7 @@ final class CheckpointHistory {
         }
         inspectedIndex = state.lastIndex();
         try (StateFindings findings = StateFindings.ofInspection()) {
-            if (Inspectable.of(state.handler()).boundedDigest().isPresent()) {
+            if (HandlerTraits.of(state.handler()).state().boundedDigest().isPresent()) {
                 snapshots.onInspection(findings);
             }
         } catch (Throwable e) {

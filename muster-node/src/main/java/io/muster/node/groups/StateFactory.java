@@ -3,6 +3,7 @@ package io.muster.node.groups;
 import io.muster.MusterConfig;
 import io.muster.Preset;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.config.RuntimeKeys;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.client.Watches;
@@ -64,7 +65,7 @@ public record StateFactory(NodeAccess node, BuildsFile builds, KeptSnapshots kep
         CommandHandler handler = state.handler();
         handler.opened(stored.index(), stored.term());
         if (!name.startsWith("muster-")
-                && (ApplicationBuild.of(handler) != null || ApplicationCode.of(handler) != null)) {
+                && (HandlerTraits.of(handler).build() != null || HandlerTraits.of(handler).code() != null)) {
             boolean unlimited = config().preset() == Preset.DEVELOPMENT;
             state.guardWith(ApplyGate.open(
                     stored,
@@ -78,7 +79,7 @@ public record StateFactory(NodeAccess node, BuildsFile builds, KeptSnapshots kep
 
     private GroupStateMachine replicaState(
             String name, int id, CommandHandler handler, Watches waiting, Restored restored) {
-        ApplicationCode code = id > 0 && !config().client() ? ApplicationCode.of(handler) : null;
+        ApplicationCode code = id > 0 && !config().client() ? HandlerTraits.of(handler).code() : null;
         if (code == null) {
             return new GroupStateMachine(name, handler, waiting.notices());
         }
@@ -99,7 +100,7 @@ public record StateFactory(NodeAccess node, BuildsFile builds, KeptSnapshots kep
                 node.environment()::stopwatch,
                 leader,
                 history(id, handler, restored),
-                ApplicationBuild.of(handler) == null ? null : new DiscardedValues(name, id, kept),
+                HandlerTraits.of(handler).build() == null ? null : new DiscardedValues(name, id, kept),
                 task -> node.host().system().start("muster-digest", task));
     }
 
@@ -107,7 +108,7 @@ public record StateFactory(NodeAccess node, BuildsFile builds, KeptSnapshots kep
         if (Generation.hasEnded(restored)) {
             builds.forget(id);
         }
-        ApplicationBuild build = ApplicationBuild.of(handler);
+        ApplicationBuild build = HandlerTraits.of(handler).build();
         if (build == null) {
             return ReplicaBuilds.none();
         }

@@ -4,6 +4,7 @@ import io.muster.CallInterruptedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.ServiceException;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.heap.HeapBudget;
 import io.muster.inspect.History;
 import io.muster.inspect.Rewindable;
@@ -14,7 +15,6 @@ import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;
 import io.muster.node.release.OutlineFile;
 import io.muster.node.threads.ContainerContext;
-import io.muster.release.ApplicationBuild;
 import io.muster.scope.ProbeScope;
 import io.muster.spi.CommandHandler;
 import java.io.IOException;
@@ -69,7 +69,7 @@ public final class NodeHistory implements History {
                     && !handler.equals(CommandHandler.NONE)
                     && !access.ports().config().client()) {
                 LiveLog log = new LiveLog(group, access, access.snapshots());
-                ReplicaBuilds known = ApplicationBuild.of(handler) == null
+                ReplicaBuilds known = HandlerTraits.of(handler).build() == null
                                 || !access.environment().comparesReplicas()
                         ? ReplicaBuilds.none()
                         : builds.of(log.id());
@@ -90,7 +90,12 @@ public final class NodeHistory implements History {
 
     @Override
     public Rewindable codeOf(String group) {
-        return Rewindable.of(source(group).log.group.state().handler());
+        return HandlerTraits.of(handlerOf(group)).past();
+    }
+
+    @Override
+    public CommandHandler handlerOf(String group) {
+        return source(group).log.group.state().handler();
     }
 
     @Override

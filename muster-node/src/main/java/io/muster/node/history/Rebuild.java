@@ -7,9 +7,9 @@ import io.muster.apply.Envelope;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.heap.HeapBudget;
 import io.muster.inspect.History;
-import io.muster.inspect.Rewindable;
 import io.muster.node.divergence.ReplicaBuilds;
 import io.muster.node.release.OutlineFile;
 import io.muster.node.state.GroupStateMachine;
@@ -78,7 +78,7 @@ final class Rebuild {
                 .filter(each -> each.index() <= index && each.millis() <= millis)
                 .findFirst()
                 .orElseThrow(() -> timeline.missing(moment, -1));
-        ApplicationCode code = ApplicationCode.of(handler);
+        ApplicationCode code = HandlerTraits.of(handler).code();
         GroupStateMachine live = timeline.log.group.state();
         LocalRelease release = code != null && live instanceof ReleasedState released
                 ? new LocalRelease(code, released.release().text(), released.release()::nanoTime)
@@ -114,7 +114,7 @@ final class Rebuild {
         Trial loaded = state.releases().trial();
         if (standIn != null && loaded != null && !loaded.losses().isEmpty()) {
             throw needsRelease(standIn.release(), "lacks " + loaded.losses());
-        } else if (standIn != null && Rewindable.of(handler).awaitsMigration()) {
+        } else if (standIn != null && HandlerTraits.of(handler).past().awaitsMigration()) {
             throw needsRelease(standIn.release(), "has migrated the state since");
         }
         if (state.releases().loadedBase() != null) {
@@ -154,7 +154,7 @@ final class Rebuild {
     }
 
     private void replay(ReplicatedState state, CommandHandler handler) throws IOException {
-        ApplicationCode code = ApplicationCode.of(handler);
+        ApplicationCode code = HandlerTraits.of(handler).code();
         while (state.applied() < index) {
             Entry entry = timeline.from(state.applied() + 1, index);
             if (entry == null || entry.index() != state.applied() + 1) {
@@ -189,8 +189,8 @@ final class Rebuild {
 
     private void requireUnchanged(Entry entry, CommandHandler handler, long release) {
         for (byte[] command : Envelope.commands(entry.payload().toArray())) {
-            boolean alike = Rewindable.of(handler).isImport(command)
-                    ? Objects.requireNonNull(ApplicationCode.of(handler)).unknownPart(command) == null
+            boolean alike = HandlerTraits.of(handler).past().isImport(command)
+                    ? Objects.requireNonNull(HandlerTraits.of(handler).code()).unknownPart(command) == null
                     : unchanged.test(handler.describe(command));
             if (!alike) {
                 throw needsRelease(release, "may apply " + handler.describe(command) + " differently");

@@ -1,21 +1,25 @@
 package io.muster.node.loop;
 
 import io.muster.apply.NodeClock;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.call.WriteGate;
 import io.muster.node.clock.GroupTimes;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.peer.NodePorts;
-import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.node.write.CommandCompatibility;
+import io.muster.node.write.EntryStamp;
 import io.muster.node.write.HeapAdmission;
 import io.muster.node.write.KeyAdmission;
 import io.muster.node.write.MemberSchemas;
 import io.muster.node.write.SecretRenewal;
 import io.muster.node.write.SessionOpener;
+import io.muster.node.write.WriteAdmission;
+import io.muster.spi.CommandHandler;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,44 +32,30 @@ public record GroupContext(
         GroupLifetime lifetime,
         NodePorts node,
         NodeEnvironment environment) {
-    /**
-     * Creates this group's {@code CommandCompatibility}, which refuses a command if some member runs a software version
-     * that cannot apply it.
-     */
-    CommandCompatibility compatibility(LongSupplier term, @Nullable MemberSchemas schemas) {
-        ApplyGate applyGate = state.gate();
-        return new CommandCompatibility(
-                        node,
-                        state.handler(),
-                        state instanceof WriteGate gate ? gate : WriteGate.OPEN,
-                        schemas,
-                        applyGate == null ? null : applyGate.repeats(),
-                        new KeyAdmission(
-                                        state::keys,
-                                        node.metrics().keyBudget(),
-                                        KeyAdmission.WEIGHT_MAX,
-                                        () -> Math.max(
-                                                node.peerAdmission()
-                                                        .clockGuard()
-                                                        .clock()
-                                                        .millis(),
-                                                state.state().logMillis()),
-                                        () -> state.term() >= term.getAsLong()))
-                .caughtUpWhen(() -> state.term() >= term.getAsLong())
-                .within(new HeapAdmission(name, state.handler(), node.metrics().heapBudget(), environment::nanoTime))
-                .deferringWith(state::refusalInDispute)
-                .rollingOutWhen(() -> {
-                    DivergenceDetector detector = state.detector();
-                    return detector != null && detector.isRollingOut();
-                })
-                .renewing(
-                        isService()
-                                ? null
-                                : new SecretRenewal(
-                                        state::state,
-                                        term,
-                                        environment.random(),
-                                        node.config().limits().commandSize()));
+    /** The rules by which a leader admits a write, and marks its entry. */
+    record WriteRules(WriteAdmission admission, EntryStamp stamp) {}
+
+    /** Creates the rules of this group. {@code term} returns the replica's current term. */
+    WriteRules writeRules(LongSupplier term, @Nullable MemberSchemas schemas) {
+        CommandHandler handler = state.handler();
+        WriteGate gate = state instanceof WriteGate released ? released : WriteGate.OPEN;
+        BooleanSupplier caughtUp = () -> state.term() >= term.getAsLong();
+        LongSupplier clock = () -> Math.max(
+                node.peerAdmission().clockGuard().clock().millis(), state.state().logMillis());
+        var keys = new KeyAdmission(state::keys, node.metrics().keyBudget(), KeyAdmission.WEIGHT_MAX, clock, caughtUp);
+        var heap = new HeapAdmission(name, handler, node.metrics().heapBudget(), environment::nanoTime);
+        var compatibility = new CommandCompatibility(node, handler, schemas, this::isRollingOut);
+        int commandSize = node.config().limits().commandSize();
+        SecretRenewal secrets =
+                isService() ? null : new SecretRenewal(state::state, term, environment.random(), commandSize);
+        return new WriteRules(
+                WriteAdmission.of(state, gate, heap, keys, compatibility, caughtUp),
+                new EntryStamp(node.config(), HandlerTraits.of(handler).work(), gate, keys, secrets));
+    }
+
+    private boolean isRollingOut() {
+        DivergenceDetector detector = state.detector();
+        return detector != null && detector.isRollingOut();
     }
 
     /** Returns the time with which a leader stamps an entry. */

@@ -22,7 +22,7 @@ import io.muster.node.state.Capture;
 import io.muster.node.storage.Generation;
 import io.muster.node.storage.GroupIds;
 import io.muster.node.storage.LogTask;
-import io.muster.node.write.CommandCompatibility;
+import io.muster.node.write.EntryStamp;
 import io.muster.node.write.ForwardedWriteReplies;
 import io.muster.node.write.ProposalBatcher;
 import io.muster.node.write.SessionOpener;
@@ -85,7 +85,7 @@ public final class GroupDriver {
     private final ReadLeases readLeases = new ReadLeases();
     private final ApplyHandoff handoff;
     private final StateTraffic stateTraffic;
-    private final CommandCompatibility versions;
+    private final EntryStamp stamp;
     private final SentEntries sent;
     private final VoidProposer voids;
     private final Consumer<Waiter> lost = this::lost;
@@ -130,17 +130,18 @@ public final class GroupDriver {
                 new StateTraffic(groupContext, outlets, () -> published().status(), coordinator.placement());
         SessionOpener sessionOpener =
                 groupContext.sessionOpener(() -> placement().knownCommit(status()));
-        this.versions = stateTraffic.compatibility();
+        GroupContext.WriteRules rules = stateTraffic.writeRules();
+        this.stamp = rules.stamp();
         this.calls = new WriteRouter(
                 groupContext.id(),
                 groupContext.node(),
                 new WriteRouter.LocalLog(queue, proposals),
                 sessionOpener,
                 coordinator.placement(),
-                versions,
+                rules.admission(),
                 start.seed());
         ForwardedWriteReplies answers =
-                new ForwardedWriteReplies(groupContext.id(), groupContext.node(), coordinator.placement(), versions);
+                new ForwardedWriteReplies(groupContext.id(), groupContext.node(), coordinator.placement(), rules.admission());
         this.outcomes = new WriteOutcomes(calls, answers);
         this.reads = new PendingReads(groupContext.node(), start.seed(), this::step, this::reading, readLeases);
         this.placement = new ReplicaPlacement(groupContext, calls, coordinator);
@@ -234,7 +235,7 @@ public final class GroupDriver {
 
     /** Makes old results of idempotency keys shrink, if this node leads and the keys have reached their limit. */
     public void shrinkKeys() {
-        byte[] envelope = published().status().role() == Role.LEADER ? versions.shrinking() : null;
+        byte[] envelope = published().status().role() == Role.LEADER ? stamp.shrinking() : null;
         if (envelope != null) {
             begin();
             proposals.propose(envelope);
@@ -314,11 +315,11 @@ public final class GroupDriver {
     }
 
     private byte @Nullable [] precedent(byte[] envelope) {
-        return versions.precedent(envelope);
+        return stamp.precedent(envelope);
     }
 
     private Payload stamp(EntryKind kind, byte[] envelope) {
-        byte[] marked = kind == EntryKind.COMMAND ? versions.mark(envelope) : envelope;
+        byte[] marked = kind == EntryKind.COMMAND ? stamp.mark(envelope) : envelope;
         if (kind == EntryKind.COMMAND && groupContext.setsTimeBack(groupTimes)) {
             marked = Envelope.settingTime(marked);
         }

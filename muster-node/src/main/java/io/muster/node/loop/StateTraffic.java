@@ -1,5 +1,6 @@
 package io.muster.node.loop;
 
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.divergence.DivergenceDetector;
@@ -9,7 +10,6 @@ import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.storage.Generation;
-import io.muster.node.write.CommandCompatibility;
 import io.muster.node.write.MemberSchemas;
 import io.muster.raft.Effect;
 import io.muster.raft.Membership;
@@ -45,15 +45,15 @@ final class StateTraffic {
         this.outlets = outlets;
         this.status = status;
         ApplicationBuild build = group.state().detector() != null
-                ? ApplicationBuild.of(group.state().handler())
+                ? HandlerTraits.of(group.state().handler()).build()
                 : null;
         this.schemas =
                 build == null ? null : new MemberSchemas(group.id(), group.node(), this::members, build.commands());
     }
 
-    /** Creates the component that checks whether the builds of all members can apply a write. */
-    CommandCompatibility compatibility() {
-        return group.compatibility(() -> status.get().term(), schemas);
+    /** Creates the rules of the group's writes, which use the schemas that this class receives. */
+    GroupContext.WriteRules writeRules() {
+        return group.writeRules(() -> status.get().term(), schemas);
     }
 
     private Membership members() {

@@ -3,6 +3,7 @@ package io.muster.node.release;
 import io.muster.Backup;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codes.NodeCodes;
 import io.muster.node.storage.Generation;
 import io.muster.node.storage.GroupIds;
@@ -171,7 +172,7 @@ public final class MovedState {
     private @Nullable CodeOutline own(@Nullable String group) {
         return group == null
                 ? null
-                : built.computeIfAbsent(group, name -> CodeOutline.of(Objects.requireNonNull(handlers.get(name))));
+                : built.computeIfAbsent(group, name -> CodeOutline.of(HandlerTraits.of(Objects.requireNonNull(handlers.get(name))).build()));
     }
 
     private static Map<String, List<String>> holders(@Nullable CodeOutline outline) {

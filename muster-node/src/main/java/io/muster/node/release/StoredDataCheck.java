@@ -7,6 +7,7 @@ import io.muster.apply.Envelope;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codes.NodeCodes;
 import io.muster.node.divergence.BuildsFile;
 import io.muster.node.storage.Generation;
@@ -76,7 +77,7 @@ public final class StoredDataCheck {
     }
 
     private @Nullable String check(String group, int id, CommandHandler handler) {
-        CodeOutline found = group.startsWith("muster-") || config.client() ? null : CodeOutline.of(handler);
+        CodeOutline found = group.startsWith("muster-") || config.client() ? null : CodeOutline.of(HandlerTraits.of(handler).build());
         if (found == null) {
             boolean lostItsCode = thorough && outlines.active(id) != 0 && !Generation.hasEnded(storage.restored(id));
             return lostItsCode ? "it has no replicated bean left" : null;
@@ -114,7 +115,7 @@ public final class StoredDataCheck {
     }
 
     private @Nullable String load(String group, int id, CommandHandler handler, Restored restored, boolean released) {
-        ApplicationCode code = ApplicationCode.of(handler);
+        ApplicationCode code = HandlerTraits.of(handler).code();
         SnapshotMark mark = restored.snapshot();
         try {
             String problem = mark == null ? null : loadSnapshot(group, id, handler, mark, released && code != null);
@@ -143,7 +144,7 @@ public final class StoredDataCheck {
             String group, int id, CommandHandler handler, SnapshotMark mark, boolean released) throws IOException {
         ByteArrayOutputStream initial = new ByteArrayOutputStream();
         handler.save(initial);
-        ApplicationCode code = ApplicationCode.of(handler);
+        ApplicationCode code = HandlerTraits.of(handler).code();
         ReplicatedState state = new ReplicatedState(
                 group, handler, ApplyLimits.DEFAULT, code == null ? null : new LocalRelease(code, "", () -> 0));
         if (released) {

@@ -6,6 +6,8 @@ import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.Requests;
 import io.muster.apply.TypedStateMachine;
+import io.muster.apply.handler.ForwardingHandler;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.client.GroupReads;
@@ -198,8 +200,9 @@ public final class ReplicaReads {
 
     private static byte[] run(LocalGroup group, byte[] query) {
         CommandHandler handler = group.state().handler();
-        ApplicationCode code = ApplicationCode.of(handler);
-        byte[] result = handler instanceof TypedStateMachine typed
+        ApplicationCode code = HandlerTraits.of(handler).code();
+        TypedStateMachine typed = ForwardingHandler.find(handler, TypedStateMachine.class);
+        byte[] result = typed != null
                 ? typed.answer(query)
                 : code == null ? null : code.query(query);
         if (result == null) {

@@ -1,7 +1,7 @@
 package io.muster.node.state;
 
 import io.muster.apply.ReplicatedState;
-import io.muster.inspect.Inspectable;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.node.state.GroupStateMachine.Digest;
 import io.muster.spi.CommandHandler;
 import java.util.OptionalLong;
@@ -70,7 +70,7 @@ public final class BoundedDigest {
             return 0;
         }
         return state.digest(() -> {
-            OptionalLong bounded = Inspectable.of(handler).boundedDigest();
+            OptionalLong bounded = HandlerTraits.of(handler).state().boundedDigest();
             return bounded.isPresent() ? bounded.getAsLong() : measure(handler);
         });
     }

@@ -1,6 +1,6 @@
 package io.muster.node.state;
 
-import io.muster.inspect.Inspectable;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.spi.CommandHandler;
 
 /** Estimates how much the applier must encode for a snapshot of a state that it cannot copy. */
@@ -10,7 +10,7 @@ final class MutableBytes {
     /** Returns the bytes of the mutable values that Muster can see. */
     static long of(CommandHandler handler) {
         try {
-            return Inspectable.of(handler).stateObjects().stream()
+            return HandlerTraits.of(handler).state().stateObjects().stream()
                     .mapToLong(each -> each.state().bytesHashedAtOnce(each.instance()))
                     .sum();
         } catch (RuntimeException | Error e) {

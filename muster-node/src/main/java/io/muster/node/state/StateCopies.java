@@ -1,6 +1,7 @@
 package io.muster.node.state;
 
 import io.muster.CallInterruptedException;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.node.call.LockedSection;
 import io.muster.release.ApplicationCode;
 import java.io.ByteArrayInputStream;
@@ -27,7 +28,7 @@ public record StateCopies(GroupStateMachine state, BooleanSupplier handlerFree) 
 
     /** Tells a client's handler and subscribers that the group has committed up to an index. Runs on the applier. */
     public static void passed(GroupStateMachine client, long index) {
-        ApplicationCode code = ApplicationCode.of(client.handler());
+        ApplicationCode code = HandlerTraits.of(client.handler()).code();
         client.lock().lockWrite();
         try {
             if (code != null) {
@@ -69,7 +70,7 @@ public record StateCopies(GroupStateMachine state, BooleanSupplier handlerFree) 
 
     private void load(byte[] copy, long index, long millis) {
         ApplicationCode.Load load = () -> state.handler().load(new ByteArrayInputStream(copy));
-        ApplicationCode code = ApplicationCode.of(state.handler());
+        ApplicationCode code = HandlerTraits.of(state.handler()).code();
         try {
             if (code == null) {
                 load.run();

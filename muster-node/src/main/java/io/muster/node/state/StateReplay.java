@@ -3,6 +3,8 @@ package io.muster.node.state;
 import io.muster.ApplyHaltedException;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.TypedStateMachine;
+import io.muster.apply.handler.ForwardingHandler;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.raft.Entry;
 import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
@@ -47,11 +49,12 @@ final class StateReplay {
 
     /** Makes a handler drop what a failed batch has prepared for its batch hook. */
     static void discardBatch(CommandHandler handler) {
-        ApplicationCode code = ApplicationCode.of(handler);
+        ApplicationCode code = HandlerTraits.of(handler).code();
         if (code != null) {
             code.discardBatch();
         }
-        if (handler instanceof TypedStateMachine typed) {
+        TypedStateMachine typed = ForwardingHandler.find(handler, TypedStateMachine.class);
+        if (typed != null) {
             typed.discardBatch();
         }
     }

@@ -30,14 +30,14 @@ public final class ForwardedWriteReplies {
     private final int group;
     private final NodePorts node;
     private final LeaderPlacement placement;
-    private final CommandCompatibility compatibility;
+    private final WriteAdmission admission;
 
     public ForwardedWriteReplies(
-            int group, NodePorts node, LeaderPlacement placement, CommandCompatibility compatibility) {
+            int group, NodePorts node, LeaderPlacement placement, WriteAdmission admission) {
         this.group = group;
         this.node = node;
         this.placement = placement;
-        this.compatibility = compatibility;
+        this.admission = admission;
     }
 
     /**
@@ -91,7 +91,7 @@ public final class ForwardedWriteReplies {
         if (refusal == null
                 && propose.entryKind() == EntryKind.COMMAND.code()
                 && node.clients().contains(call.peer())) {
-            refusal = compatibility.refusalOfClient(propose.payload());
+            refusal = admission.refusalOfClient(propose.payload());
         }
         if (refusal != null) {
             refuse(call, refusal);
@@ -109,12 +109,12 @@ public final class ForwardedWriteReplies {
             // the entry that aborts their switch must pass.
             return propose.payload().size() > RELEASE_ENTRY_BYTES ? placement.full(null, now) : null;
         }
-        MusterException paused = compatibility.refusalDuringSwitch(null);
+        MusterException paused = admission.refusalDuringSwitch(null);
         if (paused != null || !command) {
             return paused;
         }
         MusterException full = placement.full(null, now);
-        return full == null ? compatibility.refusal(null, propose.payload()) : full;
+        return full == null ? admission.refusal(null, propose.payload()) : full;
     }
 
     /**

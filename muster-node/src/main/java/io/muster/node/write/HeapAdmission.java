@@ -4,16 +4,15 @@ import io.muster.ClusterStatus.Phase;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
-import io.muster.OverloadedException;
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
-import io.muster.apply.WorkSource;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.duty.ConfinedTo;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapUsage;
-import io.muster.inspect.Rewindable;
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
+import io.muster.status.RefusalKind;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -76,14 +75,13 @@ public final class HeapAdmission {
         if (!beans && envelope.size() > HeapBudget.SMALL_WRITE_BYTES && usage.isDoubtful()) {
             return beingMeasured(id);
         }
-        boolean stores = beans && !commands.stream().allMatch(WorkSource.of(handler)::storesNothing);
+        boolean stores = beans && !commands.stream().allMatch(HandlerTraits.of(handler).work()::storesNothing);
         if (!stores && key == null) {
             return null;
         }
         boolean small = !stores
                 || (commands.stream().mapToLong(command -> command.length).sum() <= HeapBudget.SMALL_WRITE_BYTES
-                        && !(handler instanceof Rewindable target
-                                && commands.stream().anyMatch(target::isImport)));
+                        && commands.stream().noneMatch(HandlerTraits.of(handler).past()::isImport));
         boolean accepted = Envelope.isAccepted(envelope);
         int mark = accepted ? HeapUsage.RESERVE_END : small ? HeapUsage.CRITICAL : HeapUsage.DOUBTFUL;
         if (usage.bound() < usage.at(mark) && (small || accepted || !usage.isFull())) {
@@ -97,7 +95,7 @@ public final class HeapAdmission {
                 || usage.occupied() < usage.at(HeapUsage.RESERVE_END);
         return small && inReserve && takeRate(commands, usage.heap())
                 ? null
-                : new OverloadedException(
+                : RefusalKind.HEAP.overload(
                         HeapBudget.FULL_PHRASE + " (" + usage.share() + "; remove data, or raise the heap)",
                         RETRY_AFTER,
                         id);
@@ -105,7 +103,7 @@ public final class HeapAdmission {
 
     /** Returns a refusal after which the caller's node sends the write again, until its deadline. */
     private static MusterException beingMeasured(@Nullable CommandId id) {
-        return new NotReadyException(Phase.RUNNING, HeapBudget.FULL_PHRASE + " is being measured", id);
+        return RefusalKind.HEAP.mark(new NotReadyException(Phase.RUNNING, HeapBudget.FULL_PHRASE + " is being measured", id));
     }
 
     private boolean takeRate(List<byte[]> commands, long heap) {

@@ -3,7 +3,6 @@ package io.muster.node.write;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
-import io.muster.OverloadedException;
 import io.muster.apply.ApplyLimits;
 import io.muster.apply.Envelope;
 import io.muster.apply.IdempotencyKeys;
@@ -11,6 +10,7 @@ import io.muster.apply.KeyBudget;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.RefusalCode;
 import io.muster.raft.Payload;
+import io.muster.status.RefusalKind;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
@@ -94,7 +94,7 @@ public final class KeyAdmission {
             return null;
         }
         return caughtUp.getAsBoolean()
-                ? new OverloadedException(RefusalCode.KEYS_FULL_PHRASE + limit, untilRoom(key), id)
+                ? RefusalKind.STORED.overload(RefusalCode.KEYS_FULL_PHRASE + limit, untilRoom(key), id)
                 : new NoQuorumException("the new leader has not applied its log yet", RETRY_AFTER, id);
     }
 

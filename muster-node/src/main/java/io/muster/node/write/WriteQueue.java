@@ -1,15 +1,16 @@
 package io.muster.node.write;
 
-import io.muster.OverloadedException;
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
-import io.muster.apply.UrgentCommands;
+import io.muster.apply.handler.HandlerTraits;
+import io.muster.apply.handler.ServiceRules;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.RefusalCode;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.raft.Entry;
 import io.muster.raft.Payload;
+import io.muster.status.RefusalKind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -96,11 +97,11 @@ public final class WriteQueue {
         if (isUrgent(write.envelope())) {
             write.proceed().accept(now);
         } else if (!node.config().limits().waits() && waiting.size() * pace.nanos() > SHORT_WAIT_NANOS) {
-            refuse(write, RefusalCode.STANDING_PHRASE, waiting.getFirst().since, now);
+            refuse(write, RefusalKind.LOAD, RefusalCode.STANDING_PHRASE, waiting.getFirst().since, now);
         } else if (write.id() == null && hasNoRoomForForwarded()) {
             refuse(
                     write,
-                    RefusalCode.FORWARDED_PHRASE + " (twice muster.limits.inflight-bytes)",
+                    RefusalKind.FORWARDED, RefusalCode.FORWARDED_PHRASE + " (twice muster.limits.inflight-bytes)",
                     waiting.getFirst().since,
                     now);
         } else if (waiting.isEmpty() && !isLogFull(now)) {
@@ -119,11 +120,13 @@ public final class WriteQueue {
                 || forwardedBytes >= 2 * node.config().limits().inflightBytes();
     }
 
+    @SuppressWarnings("ReferenceEquality") // other groups need not decode their writes
     private boolean isUrgent(Payload envelope) {
+        ServiceRules rules = HandlerTraits.of(state.handler()).service();
         try {
-            return state.handler() instanceof UrgentCommands source
+            return rules != ServiceRules.NONE
                     && !Envelope.isBulk(envelope)
-                    && source.isUrgent(Envelope.commands(envelope.toArray()).getFirst());
+                    && rules.isUrgent(Envelope.commands(envelope.toArray()).getFirst());
         } catch (MalformedEnvelopeException e) {
             // It is rejected when it proceeds.
             return false;
@@ -152,7 +155,7 @@ public final class WriteQueue {
             Waiting next = waiting.remove();
             forwardedBytes -= next.write.forwardedBytes();
             if (isLate(next, now)) {
-                refuse(next.write, RefusalCode.DEADLINE_PHRASE, next.since, now);
+                refuse(next.write, RefusalKind.DEADLINE, RefusalCode.DEADLINE_PHRASE, next.since, now);
             } else {
                 next.write.proceed().accept(now);
             }
@@ -200,7 +203,7 @@ public final class WriteQueue {
             Waiting next = waiting.remove();
             if (isLate(next, now)) {
                 forwardedBytes -= next.write.forwardedBytes();
-                refuse(next.write, RefusalCode.DEADLINE_PHRASE, next.since, now);
+                refuse(next.write, RefusalKind.DEADLINE, RefusalCode.DEADLINE_PHRASE, next.since, now);
             } else {
                 waiting.add(next);
             }
@@ -211,11 +214,11 @@ public final class WriteQueue {
     }
 
     /** Refuses a write, whose caller should stay away for as long as writes have waited since {@code since}. */
-    private void refuse(QueuedWrite write, String limit, long since, long now) {
+    private void refuse(QueuedWrite write, RefusalKind kind, String limit, long since, long now) {
         refused = true;
         node.metrics().overloadRefused();
         Duration retryAfter = Duration.ofNanos(Math.max(RETRY_NANOS_MIN, now - since));
-        write.refuse().accept(new OverloadedException(limit, retryAfter, write.id()), now);
+        write.refuse().accept(kind.overload(limit, retryAfter, write.id()), now);
     }
 
     public boolean hasWaiting() {

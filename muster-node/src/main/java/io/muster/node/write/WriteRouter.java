@@ -54,7 +54,7 @@ public final class WriteRouter {
     private final ProposalBatcher proposals;
     private final LeaderPlacement placement;
     private final SessionOpener sessions;
-    private final CommandCompatibility compatibility;
+    private final WriteAdmission admission;
     private final WriteFailures failures;
     private final Duration election;
 
@@ -84,7 +84,7 @@ public final class WriteRouter {
             LocalLog log,
             SessionOpener sessions,
             LeaderPlacement placement,
-            CommandCompatibility compatibility,
+            WriteAdmission admission,
             long seed) {
         this.group = group;
         this.node = node;
@@ -92,7 +92,7 @@ public final class WriteRouter {
         this.proposals = log.proposals;
         this.placement = placement;
         this.sessions = sessions;
-        this.compatibility = compatibility;
+        this.admission = admission;
         this.failures = new WriteFailures(node);
         this.tokens = seed;
         this.election = node.config().timing().electionTimeout();
@@ -171,12 +171,12 @@ public final class WriteRouter {
     }
 
     private void propose(WriteCall call, long now) {
-        MusterException refusal = compatibility.refusalDuringSwitch(call.id);
+        MusterException refusal = admission.refusalDuringSwitch(call.id);
         if (refusal == null && call.kind == EntryKind.COMMAND) {
             refusal = placement.full(call.id, now);
         }
         if (refusal == null && call.kind == EntryKind.COMMAND) {
-            refusal = compatibility.refusal(call.id, Payload.wrap(call.envelope));
+            refusal = admission.refusal(call.id, Payload.wrap(call.envelope));
         }
         if (refusal == null) {
             call.underway = true;
@@ -193,7 +193,7 @@ public final class WriteRouter {
     private void send(WriteCall call, long now) {
         Payload envelope = Payload.wrap(call.envelope);
         MusterException refusal =
-                call.kind == EntryKind.COMMAND ? compatibility.refusalToForward(leader, call.id, envelope) : null;
+                call.kind == EntryKind.COMMAND ? admission.compatibility().refusalToForward(leader, call.id, envelope) : null;
         if (refusal != null) {
             refused(call, refusal, now);
             return;

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.MembershipException;
 import io.muster.MusterException;
 import io.muster.Outcome;
+import io.muster.OverloadedException;
 import io.muster.StorageException;
 import io.muster.raft.Payload;
+import io.muster.status.RefusalKind;
 import io.muster.wire.Call;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,7 +21,7 @@ class RefusalCodeTest {
         return new Call.Reply(0, 1, Call.Reply.REFUSED, number, Payload.wrap(message.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** The numbers and the messages of older nodes are part of the wire format. */
+    /** The numbers and the messages are part of the wire format. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             UNKNOWN_COMMAND   |  1 | MUSTER-0103 not ready, RUNNING: member 'n2' runs a version that does not know add
@@ -48,13 +50,40 @@ class RefusalCodeTest {
     void aRefusalIsRecognizedByItsNumberOrElseByItsMessage(RefusalCode code, int number, String message) {
         assertEquals(number, code.reply(0, 1, Call.Reply.REFUSED, message).index());
         assertEquals(code, RefusalCode.of(reply(number, "MUSTER-0102 other words")));
-        assertEquals(code, RefusalCode.of(reply(0, message)), "from an older node");
         assertEquals(code, RefusalCode.of(reply(1000, message)), "from a newer node");
     }
 
     private static MusterException forwarded(MusterException refusal) {
         Call.Reply reply = RefusalCode.of(refusal).reply(0, 1, Call.Reply.REFUSED, refusal.getMessage());
         return RefusalCode.exception(reply, null, Duration.ofSeconds(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            LOAD      | uncommitted bytes
+            FORWARDED | the leader's queue of forwarded writes (twice muster.limits.inflight-bytes)
+            DEADLINE  | the queue of the writes that can finish within this timeout
+            HEAP      | the heap of the members (n1 uses 90 %; remove data, or raise the heap)
+            STORED    | the table of idempotency keys (muster.idempotency.max-bytes=1)
+            STORED    | the backlog of the work that writes have started for [mails]
+            """)
+    void theKindOfALimitReachesTheCallerAndEachCopy(RefusalKind kind, String limit) {
+        MusterException received = forwarded(kind.overload(limit, Duration.ofSeconds(1), null));
+        assertEquals(kind, RefusalKind.of(received));
+        assertEquals(kind, RefusalKind.of(RefusalCode.copyFor(received, "earlier: ", null, Duration.ZERO)));
+        assertEquals(OverloadedException.class, received.getClass());
+    }
+
+    @Test
+    void aLeaderThatMeasuresItsHeapRefusesForTheHeap() {
+        Call.Reply measuring = reply(20, "MUSTER-0103 not ready, RUNNING: the heap of the members is being measured");
+        assertEquals(RefusalKind.HEAP, RefusalKind.of(RefusalCode.exception(measuring, null, Duration.ZERO)));
+    }
+
+    @Test
+    void theTextOfALocalRefusalDecidesNothing() {
+        var queue = new OverloadedException("queue 'the heap of the members'", Duration.ZERO, null);
+        assertEquals(RefusalKind.OTHER, RefusalKind.of(queue));
     }
 
     @Test

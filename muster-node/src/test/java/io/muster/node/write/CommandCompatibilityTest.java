@@ -7,19 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.Outcome;
-import io.muster.OverloadedException;
 import io.muster.apply.BulkFormat;
 import io.muster.apply.Envelope;
-import io.muster.heap.HeapBudget;
-import io.muster.heap.HeapReport;
-import io.muster.heap.JvmHeap;
 import io.muster.node.fixture.Numbered;
 import io.muster.node.fixture.PlainPorts;
 import io.muster.node.peer.PeerRegistry;
 import io.muster.raft.Payload;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -28,10 +23,10 @@ class CommandCompatibilityTest {
 
     private final PlainPorts node = new PlainPorts(true);
     private final Numbered handler = new Numbered();
-    private final CommandCompatibility versions = new CommandCompatibility(node, handler);
+    private final CommandCompatibility versions = new CommandCompatibility(node, handler, null, () -> false);
 
     private @Nullable MusterException refusal(int command) {
-        return versions.refusal(ID, Payload.wrap(Envelope.command(ID, 0, null, Numbered.command(command))));
+        return versions.refusalOfMembers(ID, Payload.wrap(Envelope.command(ID, 0, null, Numbered.command(command))));
     }
 
     private void assertLacks(String member, int command) {
@@ -54,19 +49,6 @@ class CommandCompatibilityTest {
         assertNull(refusal(0), "it does not say what it is");
         node.meets(3, true, 1);
         assertNull(refusal(2), "a witness applies nothing");
-    }
-
-    @Test
-    void aFollowerChecksTheHeapForALeaderOfThePreviousRelease() {
-        HeapBudget budget = new HeapBudget(1000, new JvmHeap());
-        HeapReport full = new HeapReport("n1", 1000, 990, 990, 990, 0, Set.of("default"));
-        budget.publish(new HeapBudget.View(List.of(full), "default", false));
-        versions.within(new HeapAdmission("default", handler, budget, () -> 0));
-        node.meets(2, false, 1, 2);
-        Payload write = Payload.wrap(Envelope.command(ID, 0, null, Numbered.command(1)));
-        assertEquals(
-                OverloadedException.CODE,
-                versions.refusalToForward(2, ID, write).code());
     }
 
     @Test
@@ -113,7 +95,7 @@ class CommandCompatibilityTest {
     @Test
     void bulkWriteIsRefusedIfAMemberDoesNotKnowOneOfItsCommands() {
         node.meets(3, false, 1);
-        assertNull(versions.refusal(ID, bulk(1, 1)));
-        assertTrue(versions.refusal(ID, bulk(1, 2)).getMessage().contains("member 'n3'"));
+        assertNull(versions.refusalOfMembers(ID, bulk(1, 1)));
+        assertTrue(versions.refusalOfMembers(ID, bulk(1, 2)).getMessage().contains("member 'n3'"));
     }
 }

@@ -23,6 +23,7 @@ import io.muster.node.call.NodeSessions;
 import io.muster.node.call.RefusalCode;
 import io.muster.node.call.RefusalMapper;
 import io.muster.node.call.WriteCall;
+import io.muster.node.call.WriteGate;
 import io.muster.node.fixture.Numbered;
 import io.muster.node.fixture.PlainPorts;
 import io.muster.node.membership.MembershipCoordinator;
@@ -30,8 +31,10 @@ import io.muster.node.state.GroupStateMachine;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
+import io.muster.status.RefusalKind;
 import io.muster.wire.Call;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Assertions;
@@ -55,13 +58,14 @@ class WriteRouterTest {
         MembershipCoordinator coordinator = new MembershipCoordinator(
                 0, node, input -> {}, () -> Assertions.fail("nobody leads here"), proposals::batched, seed);
         queue = new WriteQueue(node, new GroupStateMachine("g", new Numbered()), () -> uncommitted);
+        var builds = new CommandCompatibility(node, new Numbered(), null, () -> false);
         WriteRouter calls = new WriteRouter(
                 0,
                 node,
                 new WriteRouter.LocalLog(queue, proposals),
                 sessions,
                 coordinator.placement(),
-                new CommandCompatibility(node, new Numbered()),
+                new WriteAdmission(List.of(builds::refusalOfMembers), WriteGate.OPEN, builds),
                 seed);
         calls.leaderIs(LEADER, false, 0);
         return calls;
@@ -108,7 +112,7 @@ class WriteRouterTest {
             WriteCall call = call(blocking ? 2 : 1);
             call.blocking = blocking;
             calls.arrive(call, 0);
-            var full = new OverloadedException(RefusalCode.FORWARDED_PHRASE, Duration.ofSeconds(1), null);
+            var full = RefusalKind.FORWARDED.overload(RefusalCode.FORWARDED_PHRASE, Duration.ofSeconds(1), null);
             calls.reply(RefusalCode.of(full).reply(0, sentToken(), Call.Reply.REFUSED, full.getMessage()), 1);
             calls.tick(DEADLINE / 2);
             assertEquals(blocking, call.underway);

@@ -41,7 +41,7 @@ public interface ServiceLogic<C, R> {
         return 1;
     }
 
-    /** Returns whether a reply says that nothing has changed. See {@link io.muster.apply.RefusingHandler}. */
+    /** Returns whether a reply says that nothing has changed. See {@link io.muster.apply.handler.ServiceRules#isRefusal}. */
     default boolean isRefusal(R reply) {
         return false;
     }

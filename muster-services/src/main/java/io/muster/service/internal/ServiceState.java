@@ -3,17 +3,14 @@ package io.muster.service.internal;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
-import io.muster.apply.LeadingHandler;
-import io.muster.apply.NewerCommands;
-import io.muster.apply.RefusingHandler;
-import io.muster.apply.UrgentCommands;
+import io.muster.apply.handler.HandlerTraits;
+import io.muster.apply.handler.ServiceRules;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.view.Excerpt;
-import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the sealed type of the commands
  * @param <R> the sealed type of the replies
  */
-public final class ServiceState<C, R>
-        implements CommandHandler, LeadingHandler, NewerCommands, RefusingHandler, UrgentCommands {
+public final class ServiceState<C, R> implements HandlerTraits.Provider, ServiceRules {
+    private final HandlerTraits traits = HandlerTraits.NONE.with(this);
     private final String kind;
     private final ServiceLogic<C, R> logic;
     private final Tables tables;
@@ -109,6 +106,11 @@ public final class ServiceState<C, R>
     /** Returns whether this replica has reached the floor. Any thread may call it. */
     boolean isAtFloor() {
         return appliedLevel() >= logic.floor();
+    }
+
+    @Override
+    public HandlerTraits traits() {
+        return traits;
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.muster.service.internal;
 
 import io.muster.MusterNode;
+import io.muster.OverloadedException;
 import io.muster.heap.HeapBudget;
 import io.muster.internal.NodeInternals;
 import io.muster.spi.ConfigKey;
+import io.muster.status.RefusalKind;
 import java.util.function.LongSupplier;
 
 /** The limit of one group's size: the configured value, or less if the heap has no room for that. Thread-safe. */
@@ -46,6 +48,16 @@ public final class SizeLimit {
     /** Returns the limit for the data that cannot be evicted. It changes as the other holders grow and shrink. */
     public long maxBytes() {
         return Math.min(ceiling, Math.max(HeapBudget.GROUP_BYTES_MIN, account.allowed(group)));
+    }
+
+    /** Returns the kind of a refusal at a limit, which the heap may have lowered. */
+    public RefusalKind kindAt(long maxBytes) {
+        return maxBytes < ceiling ? RefusalKind.HEAP : RefusalKind.OTHER;
+    }
+
+    /** Returns the refusal of a write at a limit. */
+    public OverloadedException refusal(long maxBytes) {
+        return kindAt(maxBytes).overload(describe(maxBytes), Driver.IDLE, null);
     }
 
     /** Names a limit in a refusal. */

@@ -8,7 +8,8 @@ import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.WriteOptions;
-import io.muster.apply.WorkSource;
+import io.muster.apply.handler.HandlerTraits;
+import io.muster.apply.handler.WorkSource;
 import io.muster.config.ClientIds;
 import io.muster.scope.ReplayScope;
 import io.muster.service.Services;
@@ -54,10 +55,15 @@ final class ChangeStreamWorkload implements Workload {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** Gives each command the next number, as its reply and as an event. An empty command does nothing. */
-    private static final class Dispenser implements CommandHandler, WorkSource {
+    private static final class Dispenser implements HandlerTraits.Provider, WorkSource {
         private long issued;
         private boolean rolledBack;
         private Services services;
+
+    @Override
+    public HandlerTraits traits() {
+        return HandlerTraits.NONE.with(this);
+    }
 
         @Override
         public boolean startsWork(byte[] command) {

@@ -3,6 +3,7 @@ package io.muster.testing.host;
 import io.muster.apply.ApplyLimits;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.type.Losses;
 import io.muster.node.call.LockedSection;
 import io.muster.raft.Payload;
@@ -26,7 +27,7 @@ public record SnapshotTrial(@Nullable String problem, boolean unprotected) {
 
     /** Loads a snapshot into a handler, and runs the migrations that are due. */
     public static SnapshotTrial run(String group, CommandHandler handler, List<Payload> snapshot) {
-        ApplicationCode code = ApplicationCode.of(handler);
+        ApplicationCode code = HandlerTraits.of(handler).code();
         // As on a node, a migration that calls a service fails at once.
         LockedSection section = LockedSection.enter();
         try {

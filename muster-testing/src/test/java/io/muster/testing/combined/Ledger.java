@@ -1,6 +1,7 @@
 package io.muster.testing.combined;
 
 import io.muster.ApplyContext;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.Codecs;
 import io.muster.codec.CommandSchema;
 import io.muster.codec.LargeCapture;
@@ -11,7 +12,6 @@ import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.release.CodeOutline;
 import io.muster.release.PortableQuery;
-import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import io.muster.testing.combined.Moments.Moment;
 import io.muster.testing.combined.WriteFaults.Effect;
@@ -34,7 +34,7 @@ import java.util.TreeSet;
  * The application in one process. A command is the number of a write, and the state is a {@link Position}. It offers
  * the node the same interfaces as the state machine of replicated beans.
  */
-final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.Provider, ApplicationBuild.Provider {
+final class Ledger implements HandlerTraits.Provider, ApplicationCode {
     /** The writes from this number on exist only in {@link Build#C}. */
     static final long FIRST_NEW_WRITE = 1_000_000;
 
@@ -53,6 +53,7 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
         }
     }
 
+    private HandlerTraits traits;
     private final CombinedRun run;
     private final String node;
     private final Build build;
@@ -386,17 +387,15 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
     }
 
     @Override
-    public ApplicationCode applicationCode() {
-        return this;
-    }
-
-    @Override
-    public ApplicationBuild applicationBuild() {
-        return new ApplicationBuild(build::number, CommandSchema.of(COMMANDS), this::outline, command -> {
+    public HandlerTraits traits() {
+        if (traits == null) {
+            traits = HandlerTraits.NONE.with(this, new ApplicationBuild(build::number, CommandSchema.of(COMMANDS), this::outline, command -> {
             if (!rewound && run.writeFaults.isUnreadable(COMMANDS.decode(command), this)) {
                 failToDecode();
             }
-        });
+        }));
+        }
+        return traits;
     }
 
     private CodeOutline outline() {

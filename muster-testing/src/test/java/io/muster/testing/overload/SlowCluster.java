@@ -6,8 +6,8 @@ import io.muster.Group;
 import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.WriteOptions;
-import io.muster.apply.UrgentCommands;
-import io.muster.spi.CommandHandler;
+import io.muster.apply.handler.HandlerTraits;
+import io.muster.apply.handler.ServiceRules;
 import io.muster.testing.SimNodes;
 import io.muster.testing.sim.BlockingWrites;
 import java.nio.ByteBuffer;
@@ -26,8 +26,13 @@ final class SlowCluster implements AutoCloseable {
     static final Duration PATIENT = Duration.ofMinutes(1);
 
     /** A command is a number and a duration. A negative number is urgent. */
-    static final class Journal implements CommandHandler, UrgentCommands {
+    static final class Journal implements HandlerTraits.Provider, ServiceRules {
         final List<Integer> applied = new ArrayList<>();
+
+    @Override
+    public HandlerTraits traits() {
+        return HandlerTraits.NONE.with(this);
+    }
 
         @Override
         public byte[] apply(byte[] command, ApplyContext context) {

@@ -1,9 +1,9 @@
 package io.muster.testing.release;
 
 import io.muster.ApplyContext;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.release.ApplicationCode;
 import io.muster.release.PortableQuery;
-import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /** A state that lists every write with the build that applied it, so that a test can tell which history it is. */
-final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.Provider {
+final class Journal implements HandlerTraits.Provider, ApplicationCode {
 
     /** The padding of a journal that is saved in the background, and as a delta when it is idle. */
     static final int FROZEN_PADDING = 70_001;
@@ -156,8 +156,8 @@ final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.
     }
 
     @Override
-    public ApplicationCode applicationCode() {
-        return this;
+    public HandlerTraits traits() {
+        return HandlerTraits.NONE.with(this, null);
     }
 
     @Override

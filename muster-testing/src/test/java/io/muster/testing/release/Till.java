@@ -1,13 +1,13 @@
 package io.muster.testing.release;
 
 import io.muster.ApplyContext;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.Codecs;
 import io.muster.codec.CommandSchema;
 import io.muster.codec.StoredTypes;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.release.CodeOutline;
-import io.muster.spi.CommandHandler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** A total, to which each command adds its one byte. The edition decides what is wrong with it. */
-final class Till implements CommandHandler, ApplicationCode, ApplicationCode.Provider, ApplicationBuild.Provider {
+final class Till implements HandlerTraits.Provider, ApplicationCode {
     /** An amount at which each edition but {@code FIXED} fails. */
     static final int COUPON = 7;
 
@@ -49,6 +49,7 @@ final class Till implements CommandHandler, ApplicationCode, ApplicationCode.Pro
     }
 
     final List<Integer> unpublished = new ArrayList<>();
+    private HandlerTraits traits;
     private final Edition edition;
     int total;
 
@@ -134,12 +135,14 @@ final class Till implements CommandHandler, ApplicationCode, ApplicationCode.Pro
     public void passed(long index, boolean notifies) {}
 
     @Override
-    public ApplicationCode applicationCode() {
-        return this;
+    public HandlerTraits traits() {
+        if (traits == null) {
+            traits = HandlerTraits.NONE.with(this, build());
+        }
+        return traits;
     }
 
-    @Override
-    public ApplicationBuild applicationBuild() {
+    private ApplicationBuild build() {
         StoredTypes none = StoredTypes.of(new TreeMap<>());
         CodeOutline.Operation all = new CodeOutline.Operation(true, "", 0, edition.reach, List.of(), List.of());
         return new ApplicationBuild(

@@ -2,8 +2,9 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
-import io.muster.apply.JsonRollbacks;
-import io.muster.apply.WorkSource;
+import io.muster.apply.handler.HandlerTraits;
+import io.muster.apply.handler.ServiceRules;
+import io.muster.apply.handler.WorkSource;
 import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanMethod;
@@ -61,15 +62,7 @@ import org.jspecify.annotations.Nullable;
  * halts this replica, because skipping it would make the replica diverge. Every replica rejects malformed commands in
  * the same way.
  */
-public final class BeanStateMachine
-        implements CommandHandler,
-                ApplicationCode.Provider,
-                ApplicationBuild.Provider,
-                Inspectable,
-                JsonRollbacks,
-                Rewindable,
-                WorkSource,
-                RecentFailures.Provider {
+public final class BeanStateMachine implements HandlerTraits.Provider, Inspectable, Rewindable, WorkSource {
     private final Object node;
     private final CommandTable table;
     private String lastCommand = "";
@@ -92,7 +85,7 @@ public final class BeanStateMachine
     private final BeanGroupState state;
     private @Nullable CallObserver observer;
     private final Code code;
-    private final ApplicationBuild build;
+    private final HandlerTraits traits;
     private final boolean rollsBackJson;
 
     /** The outline of the active release's code while this node is on standby, or null. */
@@ -115,7 +108,9 @@ public final class BeanStateMachine
                         .flatMap(bean -> StreamSupport.stream(bean.methods().spliterator(), false))
                         .anyMatch(method -> method instanceof BeanMethod.WriteMethod write && write.rollback());
         this.code = new Code(classes, new RemoteReads(node, beans, plain));
-        this.build = new ApplicationBuild(classes::fingerprint, table.schema(), classes::outline, this::checkReadable);
+        ApplicationBuild build =
+                new ApplicationBuild(classes::fingerprint, table.schema(), classes::outline, this::checkReadable);
+        this.traits = new HandlerTraits(code, build, this, this, this, recent, ServiceRules.NONE);
         this.events = events;
         this.hooked = beans.stream().filter(bean -> bean.batchHook() != null).toList();
         this.node = node;
@@ -296,7 +291,7 @@ public final class BeanStateMachine
         return outcome;
     }
 
-    @Override
+    /** Returns the exceptions behind the latest results. */
     public RecentFailures recentFailures() {
         return recent;
     }
@@ -500,13 +495,8 @@ public final class BeanStateMachine
     }
 
     @Override
-    public ApplicationCode applicationCode() {
-        return code;
-    }
-
-    @Override
-    public ApplicationBuild applicationBuild() {
-        return build;
+    public HandlerTraits traits() {
+        return traits;
     }
 
     /** The beans' part in a switch between releases. */

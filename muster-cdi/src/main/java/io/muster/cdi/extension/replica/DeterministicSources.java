@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
-import io.muster.apply.ForwardingApplyContext;
+import io.muster.apply.handler.ForwardingApplyContext;
 import io.muster.platform.ThreadClock;
 import java.time.Clock;
 import java.time.Instant;

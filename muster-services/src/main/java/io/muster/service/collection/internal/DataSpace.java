@@ -2,7 +2,6 @@ package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterException;
-import io.muster.OverloadedException;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
@@ -85,7 +84,7 @@ final class DataSpace {
             usage.get(true);
         }
         if (!fits(growth)) {
-            throw new OverloadedException(limit.describe(maxBytes()), Driver.IDLE, null);
+            throw limit.refusal(maxBytes());
         }
     }
 

@@ -2,10 +2,10 @@ package io.muster.service.internal.stalls;
 
 import io.muster.Host;
 import io.muster.OverloadedException;
-import io.muster.heap.HeapBudget;
 import io.muster.scope.WriteWait;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
+import io.muster.status.RefusalKind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -46,8 +46,8 @@ public final class OverloadWait extends WriteWait {
                 } catch (OverloadedException e) {
                     WriteWait wait = current();
                     if (wait == null
-                            || !e.limit().contains(HeapBudget.FULL_PHRASE)
-                            || !wait.pause(e.limit(), Driver.IDLE)) {
+                            || RefusalKind.of(e) != RefusalKind.HEAP
+                            || !wait.pause(e.limit(), true, Driver.IDLE)) {
                         throw e;
                     }
                 }
@@ -116,8 +116,7 @@ public final class OverloadWait extends WriteWait {
     }
 
     @Override
-    public boolean pause(String refusal, Duration retryAfter) {
-        boolean heap = refusal.contains(HeapBudget.FULL_PHRASE);
+    public boolean pause(String refusal, boolean heap, Duration retryAfter) {
         refused = true;
         if (isOver()) {
             return false;

@@ -2,9 +2,9 @@ package io.muster.service.management.internal;
 
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.view.FieldView;
 import io.muster.inspect.History;
-import io.muster.inspect.Inspectable;
 import io.muster.inspect.Rewindable;
 import io.muster.internal.NodeInternals;
 import io.muster.json.Json;
@@ -162,7 +162,7 @@ public final class HistoryRoutes {
                             .describe("groups", Map.of(group, past.index()));
                     String name = in.text("bean");
                     if (!(code instanceof CollectionHistory collections)) {
-                        export.addBeans(group, Inspectable.of(past.handler()).stateObjects(), name);
+                        export.addBeans(group, HandlerTraits.of(past.handler()).state().stateObjects(), name);
                     } else if (name.isEmpty()
                             || collections.contents(then).info(name).isPresent()) {
                         export.addCollections(collections.contents(then), name);

@@ -55,7 +55,7 @@ final class FullShards {
         try {
             return Duration.ofMillis(Objects.requireNonNull(
                     shards.queries().read(id, Consistency.LOCAL, query, argument, Duration.ZERO)));
-        } catch (ServiceException | ReadTimeoutException oldOrAbsentLeader) {
+        } catch (ServiceException | ReadTimeoutException absentLeader) {
             return Driver.IDLE;
         }
     }

@@ -4,16 +4,11 @@ import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.Group;
 import io.muster.MusterNode;
-import io.muster.apply.ForwardingApplyContext;
-import io.muster.apply.JsonRollbacks;
-import io.muster.apply.WorkSource;
-import io.muster.codec.RecentFailures;
-import io.muster.codec.view.StateObject;
+import io.muster.apply.handler.ForwardingApplyContext;
+import io.muster.apply.handler.ForwardingHandler;
+import io.muster.apply.handler.HandlerTraits;
+import io.muster.apply.handler.WorkSource;
 import io.muster.codes.ServiceCodes;
-import io.muster.inspect.Inspectable;
-import io.muster.inspect.Rewindable;
-import io.muster.release.ApplicationBuild;
-import io.muster.release.ApplicationCode;
 import io.muster.scope.ReplayScope;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventPosition;
@@ -35,12 +30,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,15 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <p>While the outbox is empty, a snapshot is that of the wrapped handler. Otherwise it starts with the byte 0xC1,
  * which MessagePack never uses, the number of events, and the length and the bytes of each.
  */
-public final class ChangeSource
-        implements CommandHandler,
-                ApplicationCode.Provider,
-                ApplicationBuild.Provider,
-                Inspectable,
-                JsonRollbacks,
-                Rewindable,
-                WorkSource,
-                RecentFailures.Provider {
+public final class ChangeSource extends ForwardingHandler implements WorkSource {
 
     private static final int WITH_OUTBOX = 0xC1;
 
@@ -71,7 +55,8 @@ public final class ChangeSource
      */
     public record Feed(String topic, Class<?> events, MessageType<Object> type) {}
 
-    private final CommandHandler handler;
+    private final WorkSource inner;
+    private final HandlerTraits traits;
     private final List<Feed> feeds;
     private final EventOutbox outbox = new EventOutbox();
     // The index and ordinal of the latest event. The events of a bulk write share an index. Applier only.
@@ -88,23 +73,23 @@ public final class ChangeSource
 
     /** Wraps a handler. With an empty list of feeds, it records no new events and only keeps those of a snapshot. */
     public ChangeSource(CommandHandler handler, List<Feed> feeds) {
-        this.handler = handler;
+        super(handler);
+        HandlerTraits wrapped = HandlerTraits.of(handler);
+        this.inner = wrapped.work();
+        this.traits = wrapped.with(this).with(wrapped.past().wrappingCopies(ChangeSource::droppingWork));
         this.feeds = List.copyOf(feeds);
     }
 
-    @Override
-    public @Nullable ApplicationCode applicationCode() {
-        return ApplicationCode.of(handler);
+    /** Wraps the copy of a rewind. The work that its writes start is accepted as it was, and then dropped. */
+    private static ChangeSource droppingWork(CommandHandler copy) {
+        ChangeSource source = new ChangeSource(copy, List.of());
+        source.dropsWork = true;
+        return source;
     }
 
     @Override
-    public @Nullable ApplicationBuild applicationBuild() {
-        return ApplicationBuild.of(handler);
-    }
-
-    @Override
-    public @Nullable RecentFailures recentFailures() {
-        return RecentFailures.of(handler);
+    public HandlerTraits traits() {
+        return traits;
     }
 
     /** Sets the action that gets the topic of each dropped event. It runs on the applier, so it must not block. */
@@ -123,13 +108,13 @@ public final class ChangeSource
         scope.open(context);
         try {
             result =
-                    handler.apply(command, feeds.isEmpty() ? context : new Recording(context, handler.number(command)));
+                    super.apply(command, feeds.isEmpty() ? context : new Recording(context, number(command)));
         } finally {
             started = scope.close();
         }
-        if (!started.isEmpty() && !dropsWork && !WorkSource.of(handler).hasRolledBack()) {
-            seenStarting.add(handler.number(command));
-            started.forEach(work -> keep(work, context, handler.number(command)));
+        if (!started.isEmpty() && !dropsWork && !inner.hasRolledBack()) {
+            seenStarting.add(number(command));
+            started.forEach(work -> keep(work, context, number(command)));
         }
         return result;
     }
@@ -153,17 +138,17 @@ public final class ChangeSource
 
     @Override
     public boolean startsWork(byte[] command) {
-        return WorkSource.of(handler).startsWork(command) || seenStarting.contains(handler.number(command));
+        return inner.startsWork(command) || seenStarting.contains(number(command));
     }
 
     @Override
     public boolean storesNothing(byte[] command) {
-        return WorkSource.of(handler).storesNothing(command);
+        return inner.storesNothing(command);
     }
 
     @Override
     public boolean startsAnyWork() {
-        return WorkSource.of(handler).startsAnyWork() || !seenStarting.isEmpty();
+        return inner.startsAnyWork() || !seenStarting.isEmpty();
     }
 
     @Override
@@ -173,7 +158,12 @@ public final class ChangeSource
 
     @Override
     public boolean rollsBackJson() {
-        return JsonRollbacks.in(handler);
+        return inner.rollsBackJson();
+    }
+
+    @Override
+    public boolean hasRolledBack() {
+        return inner.hasRolledBack();
     }
 
     @Override
@@ -183,7 +173,7 @@ public final class ChangeSource
 
     @Override
     public @Nullable String fullBacklog(byte[] command, boolean accepted) {
-        return outbox.fullTargets(handler.number(command), accepted);
+        return outbox.fullTargets(number(command), accepted);
     }
 
     /** Starts to deliver the jobs and workflows, and returns the action that stops it. */
@@ -246,19 +236,14 @@ public final class ChangeSource
     }
 
     @Override
-    public @Nullable String fault(byte[] command) {
-        return handler.fault(command);
-    }
-
-    @Override
     public void save(OutputStream out) throws IOException {
         write(outbox.copy(), out);
-        handler.save(out);
+        super.save(out);
     }
 
     @Override
     public @Nullable StateWriter freeze() {
-        StateWriter frozen = handler.freeze();
+        StateWriter frozen = super.freeze();
         List<Saved> events = outbox.copy();
         return frozen == null
                 ? null
@@ -295,136 +280,16 @@ public final class ChangeSource
         } else if (first >= 0) {
             in.unread(first);
         }
-        handler.load(in);
+        super.load(in);
         outbox.replace(events);
         index = 0;
         lastWork = EventPosition.START;
     }
 
     @Override
-    public void batchApplied(long first, long last, long term) {
-        handler.batchApplied(first, last, term);
-    }
-
-    @Override
-    public void opened(long lastIndex, long lastTerm) {
-        handler.opened(lastIndex, lastTerm);
-    }
-
-    @Override
     public void backupPending(boolean pending) {
         outbox.retain(pending);
-        handler.backupPending(pending);
-    }
-
-    @Override
-    public Set<Integer> commands() {
-        return handler.commands();
-    }
-
-    @Override
-    public int number(byte[] command) {
-        return handler.number(command);
-    }
-
-    @Override
-    public boolean hasApplied(int number) {
-        return handler.hasApplied(number);
-    }
-
-    @Override
-    public long digest() {
-        return handler.digest();
-    }
-
-    @Override
-    public SortedMap<String, Long> digests() {
-        return handler.digests();
-    }
-
-    @Override
-    public @Nullable String unsavable() {
-        return handler.unsavable();
-    }
-
-    @Override
-    public Rewindable.@Nullable Call callOf(byte[] command) {
-        return Rewindable.of(handler).callOf(command);
-    }
-
-    @Override
-    public boolean awaitsMigration() {
-        return Rewindable.of(handler).awaitsMigration();
-    }
-
-    @Override
-    public boolean isImport(byte[] command) {
-        return Rewindable.of(handler).isImport(command);
-    }
-
-    /** The work that the copy's writes start is accepted as it was, and then dropped. */
-    @Override
-    public void withCopy(Consumer<CommandHandler> use) {
-        Rewindable.of(handler).withCopy(copy -> {
-            ChangeSource source = new ChangeSource(copy, List.of());
-            source.dropsWork = true;
-            use.accept(source);
-        });
-    }
-
-    @Override
-    public List<String> secrets(byte[] command) {
-        return Inspectable.of(handler).secrets(command);
-    }
-
-    @Override
-    public @Nullable String showCommand(byte[] command) {
-        return handler.showCommand(command);
-    }
-
-    @Override
-    public List<StateObject> stateObjects() {
-        return Inspectable.of(handler).stateObjects();
-    }
-
-    @Override
-    public boolean isHashedLater() {
-        return Inspectable.of(handler).isHashedLater();
-    }
-
-    @Override
-    public LongSupplier freezeDigest() {
-        return Inspectable.of(handler).freezeDigest();
-    }
-
-    @Override
-    public OptionalLong boundedDigest() {
-        return Inspectable.of(handler).boundedDigest();
-    }
-
-    @Override
-    public @Nullable String showState(String prefix, int limit) {
-        return handler.showState(prefix, limit);
-    }
-
-    @Override
-    public String describe(byte[] command) {
-        return handler.describe(command);
-    }
-
-    @Override
-    public long release() {
-        return handler.release();
-    }
-
-    @Override
-    public String lastCommand() {
-        return handler.lastCommand();
-    }
-
-    @Override
-    public long comparedDigest() {
-        return handler.comparedDigest();
+        super.backupPending(pending);
     }
 
     private final class Recording extends ForwardingApplyContext {

@@ -3,7 +3,6 @@ package io.muster.service.topic.internal;
 import io.muster.Consistency;
 import io.muster.IdempotencyConflictException;
 import io.muster.OverloadedException;
-import io.muster.ServiceException;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapUsage;
 import io.muster.internal.NodeInternals;
@@ -21,7 +20,6 @@ import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.topic.Retention;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -100,11 +98,11 @@ final class TopicSpace {
      */
     private TopicReply publishUnder(String first, TopicCommand.Publish publish) {
         Need need = new Need(publish.topic(), size(publish.values()));
-        TopicReply refusal = foreseenRefusal(need);
+        OverloadedException refusal = foreseenRefusal(need);
         if (refusal != null && group.stored(first).isEmpty()) {
             refusal = awaitHeap(refusal, () -> foreseenRefusal(need));
             if (refusal != null) {
-                return refusal;
+                return full(refusal);
             }
         }
         TopicReply reply = group.call(publish, group.options().withIdempotencyKey(first));
@@ -112,7 +110,7 @@ final class TopicSpace {
             String key = RequestKey.next();
             reply = group.stored(key).orElse(null);
             if (reply == null) {
-                return refusal != null ? refusal : publishAgain(key, publish, need);
+                return refusal != null ? full(refusal) : publishAgain(key, publish, need);
             }
         }
         return reply;
@@ -132,16 +130,15 @@ final class TopicSpace {
         }
     }
 
-    private @Nullable TopicReply foreseenRefusal(Need need) {
-        try {
-            String exceeded =
-                    AcceptedWork.consumes(need.topic()) || lacking.peek(need).isEmpty()
-                            ? null
-                            : lacking.read(Consistency.LINEARIZABLE, need);
-            return exceeded == null ? refusal(need) : TopicReply.refused(TopicReply.Kind.FULL, exceeded);
-        } catch (ServiceException olderLeader) {
-            return refusal(need);
-        }
+    private @Nullable OverloadedException foreseenRefusal(Need need) {
+        String exceeded = AcceptedWork.consumes(need.topic()) || lacking.peek(need).isEmpty()
+                ? null
+                : lacking.read(Consistency.LINEARIZABLE, need);
+        return exceeded == null ? refusal(need) : new OverloadedException(exceeded, Driver.IDLE, null);
+    }
+
+    private static TopicReply full(OverloadedException refusal) {
+        return TopicReply.refused(TopicReply.Kind.FULL, refusal.limit());
     }
 
     /** Names the limit within which the messages that must be kept leave no room, or returns null. */
@@ -175,10 +172,10 @@ final class TopicSpace {
      */
     TopicReply publishOnce(StoredPublication message, String key) {
         List<Bytes> values = List.of(message.value());
-        TopicReply refusal = refusal(new Need(message.topic(), size(values)));
+        OverloadedException refusal = refusal(new Need(message.topic(), size(values)));
         if (refusal != null && !NodeInternals.of(group.node()).holdsKey(TopicState.GROUP, key)) {
             // A returned refusal would make the caller change its key, although an earlier attempt may have succeeded.
-            refusal.orThrow();
+            throw refusal;
         }
         return group.call(
                 new TopicCommand.Publish(message.topic(), message.type(), values, limit.ceiling()),
@@ -188,12 +185,12 @@ final class TopicSpace {
     /** Writes a command that needs room for {@code values}, given the limit for all topics, or refuses it. */
     TopicReply append(String topic, List<Bytes> values, LongFunction<TopicCommand> command) {
         Need need = new Need(topic, size(values));
-        TopicReply refusal = refusal(need);
+        OverloadedException refusal = refusal(need);
         if (refusal != null && !AcceptedWork.consumes(topic)) {
             refusal = awaitHeap(refusal, () -> refusal(need));
         }
         if (refusal != null) {
-            return refusal;
+            return full(refusal);
         }
         TopicReply reply = group.call(command.apply(ceiling()));
         return reply.kind() == TopicReply.Kind.FULL
@@ -204,15 +201,21 @@ final class TopicSpace {
     }
 
     /** Lets accepted work wait while a check finds the heap full, and returns the refusal that remains. */
-    private static @Nullable TopicReply awaitHeap(TopicReply refusal, Supplier<@Nullable TopicReply> check) {
+    private static @Nullable OverloadedException awaitHeap(
+            OverloadedException refusal, Supplier<@Nullable OverloadedException> check) {
         if (OverloadWait.current() == null) {
             return refusal;
         }
         try {
-            OverloadWait.forHeap(() -> Optional.ofNullable(check.get()).ifPresent(TopicReply::orThrow));
+            OverloadWait.forHeap(() -> {
+                OverloadedException full = check.get();
+                if (full != null) {
+                    throw full;
+                }
+            });
             return null;
         } catch (OverloadedException full) {
-            return TopicReply.refused(TopicReply.Kind.FULL, full.limit());
+            return full;
         }
     }
 
@@ -220,7 +223,7 @@ final class TopicSpace {
         return ceiling() + ceiling() / 2;
     }
 
-    private @Nullable TopicReply refusal(Need need) {
+    private @Nullable OverloadedException refusal(Need need) {
         if ((group.onClient()
                 ? credit.addAndGet(-need.bytes()) >= 0
                 : tables.bytes() + need.bytes() <= limit.maxBytes()
@@ -229,15 +232,11 @@ final class TopicSpace {
         }
         Room seen = ask(need);
         credit.set(Math.min(seen.free() / 16, CREDIT_MAX));
-        return seen.admits() ? null : TopicReply.refused(TopicReply.Kind.FULL, limit.describe(seen.limit()));
+        return seen.admits() ? null : limit.refusal(seen.limit());
     }
 
     private Room ask(Need need) {
-        try {
-            return group.onClient() ? room.peek(need).orElse(Room.UNKNOWN) : room.get(need);
-        } catch (ServiceException olderLeader) {
-            return Room.UNKNOWN;
-        }
+        return group.onClient() ? room.peek(need).orElse(Room.UNKNOWN) : room.get(need);
     }
 
     private Room roomFor(Need need) {

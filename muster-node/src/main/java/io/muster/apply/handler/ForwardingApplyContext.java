@@ -1,4 +1,4 @@
-package io.muster.apply;
+package io.muster.apply.handler;
 
 import io.muster.ApplyContext;
 import io.muster.CommandId;

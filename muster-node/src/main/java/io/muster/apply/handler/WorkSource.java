@@ -1,14 +1,11 @@
-package io.muster.apply;
+package io.muster.apply.handler;
 
-import io.muster.spi.CommandHandler;
 import org.jspecify.annotations.Nullable;
 
-/** A command handler whose writes can start work: a job, a workflow or a publication to a durable topic. */
+/** What a handler knows about its writes, and about the jobs, workflows and publications that they start. */
 public interface WorkSource {
-    /** Returns a handler as a source. The writes of any other handler start nothing. */
-    static WorkSource of(CommandHandler handler) {
-        return handler instanceof WorkSource source ? source : command -> false;
-    }
+    /** The source of a handler whose writes start nothing. */
+    WorkSource NONE = _ -> false;
 
     /** Returns whether a command is known to be able to start work. Any thread may call this. */
     boolean startsWork(byte[] command);
@@ -25,6 +22,14 @@ public interface WorkSource {
 
     /** Returns whether the events of the writes feed a topic. Any thread may call this. */
     default boolean hasChangeStreams() {
+        return false;
+    }
+
+    /**
+     * Returns whether a write with rollback may save JSON values. An entry without the {@code keepsEvents} mark fails
+     * such a write if a value is too deep. Any thread may call this.
+     */
+    default boolean rollsBackJson() {
         return false;
     }
 
