@@ -349,8 +349,8 @@
     <allow pkg="io.muster.bytecode"/>
     <allow pkg="io.muster.apply.handler"/>
     <allow pkg="io.muster.options"/>
-    <allow class="io.muster.apply.IdempotencyKeys"/>
-    <allow class="io.muster.apply.ReleasedKeys"/>
+    <allow class="io.muster.apply.keys.IdempotencyKeys"/>
+    <allow class="io.muster.apply.keys.ReleasedKeys"/>
     <allow class="io.muster.apply.NodeClock"/>
     <allow class="io.muster.log.ChecksumLayout"/>
     <allow class="io.muster.log.FileDevice"/>
@@ -385,7 +385,7 @@
     <allow pkg="io.muster.options"/>
     <allow pkg="io.muster.internal"/>
     <allow class="io.muster.apply.WriteLookup"/>
-    <allow class="io.muster.apply.BulkFormat"/>
+    <allow class="io.muster.apply.entry.BulkFormat"/>
     <!-- The bean code reaches the services and their bindings only through the interface Addon. -->
     <disallow pkg="io.muster.cdi.service"/>
     <allow pkg="io.muster.cdi"/>
@@ -471,7 +471,7 @@
     <allow pkg="org.msgpack"/>
     <allow pkg="io.muster" exact-match="true"/>
     <allow class="io.muster.spi.Storage"/>
-    <allow class="io.muster.apply.Envelope"/>
+    <allow class="io.muster.apply.entry.Envelope"/>
     <allow class="io.muster.codec.msgpack.MarkedText"/>
     <allow class="io.muster.codec.view.ExportLine"/>
     <allow class="io.muster.codec.view.LineOutcome"/>

@@ -12,10 +12,8 @@
   <suppress checks="FileLength" files="[\\/]MusterNode\.java$"/>
   <!-- A released record keeps its earlier constructor. -->
   <suppress checks="ParameterNumber" files="[\\/]muster[\\/]Member\.java$"/>
-  <!-- The JSON of an older node needs the constructor without the newest component. -->
-  <suppress checks="ParameterNumber" files="[\\/]JobOperations\.java$"/>
   <!-- The application of the runtime suite is test code. -->
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]muster-runtimes[\\/]"/>
   <!-- Constructors of records that leave out the latest components. -->
-  <suppress checks="ParameterNumber" files="(HandshakeInfo|NodeMetadata|QueueOperations)\.java"/>
+  <suppress checks="ParameterNumber" files="(HandshakeInfo|NodeMetadata)\.java"/>
 </suppressions>

@@ -1,7 +1,7 @@
 package io.muster.bench;
 
 import io.muster.Group;
-import io.muster.apply.IdempotencyKeys;
+import io.muster.apply.keys.IdempotencyKeys;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.state.GroupStateMachine;

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 class HandlerWrappersTest {
     /** What a wrapper answers itself, because only it has the backlog. */
     private static final Set<String> OWN = Set.of(
-            "ChangeSource.hasChangeStreams", "ChangeSource.hasLargeBacklog", "ChangeSource.fullBacklog");
+            "BacklogHandler.hasChangeStreams", "BacklogHandler.hasLargeBacklog", "BacklogHandler.fullBacklog");
 
     private final Set<String> reached = new HashSet<>();
     private final HandlerTraits traits = new HandlerTraits(

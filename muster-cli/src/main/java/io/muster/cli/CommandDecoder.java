@@ -1,6 +1,6 @@
 package io.muster.cli;
 
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.codec.msgpack.MarkedText;
 import io.muster.json.Json;
 import java.io.IOException;

@@ -2,6 +2,8 @@ package io.muster.apply;
 
 import io.muster.ApplyHaltedException;
 import io.muster.CommandRejectedException;
+import io.muster.apply.entry.BulkFormat;
+import io.muster.apply.entry.Envelope;
 import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.view.Secrets;

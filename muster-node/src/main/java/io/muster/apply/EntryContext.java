@@ -2,6 +2,8 @@ package io.muster.apply;
 
 import io.muster.ApplyContext;
 import io.muster.CommandId;
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.Fingerprint;
 import io.muster.platform.KeyedRandom;
 import io.muster.scope.ReplayScope;
 import java.time.Instant;
@@ -13,7 +15,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link ApplyContext} of one command, derived from the entry, the group's secret and the log time. */
-final class EntryContext extends ReplayScope implements ApplyContext {
+public final class EntryContext extends ReplayScope implements ApplyContext {
 
     // The numbers of this context's own sequences. Those of the scope are not negative.
     private static final int RANDOM = -1;
@@ -38,7 +40,7 @@ final class EntryContext extends ReplayScope implements ApplyContext {
     private int uuids;
     private List<Object> notices = List.of();
 
-    EntryContext(long index, long term, String group, long groupSeed, long millis, CommandId commandId) {
+    public EntryContext(long index, long term, String group, long groupSeed, long millis, CommandId commandId) {
         this.index = index;
         this.term = term;
         this.group = group;

@@ -1,5 +1,6 @@
 package io.muster.apply;
 
+import io.muster.apply.entry.Envelope;
 import io.muster.codec.msgpack.Unpacker;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -15,22 +16,16 @@ import java.nio.ByteOrder;
 record GroupSecret(long term, byte[] bytes) {
     static final GroupSecret NONE = new GroupSecret(0, new byte[0]);
 
-    /** Ends a secret under which writes can start work. Entries under a secret without it replay as they ran. */
-    static final long WORK_MARK = 0x6D75_7374_6572_0005L;
-
-    /** Precedes {@link #WORK_MARK} in a secret under which writes can also encode all values. */
-    static final long VALUES_MARK = 0x6D75_7374_6572_0006L;
-
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     static boolean allowsWork(byte[] secret) {
-        return secret.length >= Long.BYTES && (long) LONG.get(secret, secret.length - Long.BYTES) == WORK_MARK;
+        return secret.length >= Long.BYTES && (long) LONG.get(secret, secret.length - Long.BYTES) == Envelope.WORK_MARK;
     }
 
     static boolean allowsAllValues(byte[] secret) {
         return allowsWork(secret)
                 && secret.length >= 2 * Long.BYTES
-                && (long) LONG.get(secret, secret.length - 2 * Long.BYTES) == VALUES_MARK;
+                && (long) LONG.get(secret, secret.length - 2 * Long.BYTES) == Envelope.VALUES_MARK;
     }
 
     static GroupSecret read(Unpacker in) {

@@ -1,5 +1,6 @@
 package io.muster.apply;
 
+import io.muster.apply.keys.IdempotencyKeys;
 import io.muster.codec.state.Precopy;
 import io.muster.raft.Payload;
 import io.muster.release.ChunkBuffer;

@@ -1,5 +1,6 @@
 package io.muster.apply;
 
+import io.muster.apply.entry.VoidEntry;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.raft.Entry;

@@ -1,6 +1,8 @@
 package io.muster.apply;
 
 import io.muster.ApplyContext;
+import io.muster.apply.entry.Applied;
+import io.muster.apply.entry.Envelope;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.raft.Entry;

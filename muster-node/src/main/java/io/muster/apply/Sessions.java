@@ -1,6 +1,10 @@
 package io.muster.apply;
 
 import io.muster.CommandId;
+import io.muster.apply.entry.Applied;
+import io.muster.apply.entry.ApplyLimits;
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.Stored;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.muster.apply;
 
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.VoidEntry;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;

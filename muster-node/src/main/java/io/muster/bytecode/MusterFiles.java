@@ -13,8 +13,9 @@ final class MusterFiles {
             library("raft/Role", "raft/.*"),
             library(
                     "Group",
-                    "[^/]+|(apply|auth|bytecode|codec|codes|config|discovery|duty|heap|inspect|json|log|node"
-                            + "|options|platform|read|record|release|scope|snapshot|spi|status|tls|transport|wire)/.*"),
+                    "[^/]+|(apply|auth|bytecode|codec|codes|config|discovery|duty|heap|inspect|internal|json|log"
+                            + "|node|options|platform|question|read|record|release|scope|snapshot|spi|status|tls"
+ + "|transport|wire)/.*"),
             library("cdi/Replicated", "cdi/.*"),
             library("service/Service", "(service|sql)/.*"),
             library("testing/SimCluster", "testing/.*"),

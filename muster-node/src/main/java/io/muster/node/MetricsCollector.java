@@ -2,8 +2,8 @@ package io.muster.node;
 
 import io.muster.Administration.ReleaseStatus;
 import io.muster.ClusterStatus;
-import io.muster.apply.IdempotencyKeys;
-import io.muster.apply.KeyBudget;
+import io.muster.apply.keys.IdempotencyKeys;
+import io.muster.apply.keys.KeyBudget;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapUsage;
 import io.muster.log.LogStats;

@@ -5,7 +5,7 @@ import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.NotReadyException;
 import io.muster.StorageException;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.codes.ConfigCodes;
 import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;

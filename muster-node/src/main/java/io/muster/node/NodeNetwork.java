@@ -2,7 +2,7 @@ package io.muster.node;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.auth.JwtException;
 import io.muster.auth.PeerAuthentication;
 import io.muster.codes.NodeCodes;

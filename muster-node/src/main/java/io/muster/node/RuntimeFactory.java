@@ -4,7 +4,7 @@ import io.muster.Backup;
 import io.muster.DataDirectory;
 import io.muster.MusterConfig;
 import io.muster.StateMachine;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.codec.Codecs;
 import io.muster.config.FinalFields;
 import io.muster.config.JdkModules;

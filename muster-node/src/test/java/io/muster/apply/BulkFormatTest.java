@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandId;
 import io.muster.CommandResult;
+import io.muster.apply.entry.ApplyLimits;
+import io.muster.apply.entry.BulkFormat;
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.MalformedEnvelopeException;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.spi.CommandHandler;

@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
 import io.muster.CommandId;
+import io.muster.apply.entry.Applied;
+import io.muster.apply.entry.ApplyLimits;
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.MalformedEnvelopeException;
 import io.muster.fuzz.Allocation;
 import io.muster.fuzz.Bytes;
 import io.muster.raft.Entry;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandId;
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.MalformedEnvelopeException;
 import io.muster.platform.KeyedRandom;
 import io.muster.raft.EntryKind;
 import java.io.ByteArrayInputStream;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandId;
+import io.muster.apply.entry.Envelope;
 import io.muster.node.state.ApplyGate;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;

@@ -2,6 +2,9 @@ package io.muster.apply;
 
 import io.muster.ApplyContext;
 import io.muster.CommandId;
+import io.muster.apply.entry.Applied;
+import io.muster.apply.entry.ApplyLimits;
+import io.muster.apply.entry.Envelope;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;

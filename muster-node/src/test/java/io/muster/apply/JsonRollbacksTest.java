@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.muster.CommandId;
+import io.muster.apply.entry.Envelope;
 import io.muster.codec.Codecs;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
@@ -26,8 +27,8 @@ class JsonRollbacksTest {
     private static void saveForRollback(LiveState live, boolean marked) {
         ByteBuffer secret = ByteBuffer.allocate(Envelope.SECRET_BYTES)
                 .position(Envelope.SECRET_BYTES - 2 * Long.BYTES)
-                .putLong(GroupSecret.VALUES_MARK)
-                .putLong(GroupSecret.WORK_MARK);
+                .putLong(Envelope.VALUES_MARK)
+                .putLong(Envelope.WORK_MARK);
         ReplayScope outer = ReplayScope.swap(new EntryContext(1, 1, "g", 0, 0, new CommandId(1, 1))
                 .keyedBy(new GroupSecret(1, secret.array()), 0)
                 .keepingEvents(marked));

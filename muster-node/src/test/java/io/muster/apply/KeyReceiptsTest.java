@@ -8,6 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandId;
 import io.muster.CommandRejectedException;
+import io.muster.apply.entry.Applied;
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.Stored;
+import io.muster.apply.keys.IdempotencyKeys;
+import io.muster.apply.keys.KeyPages;
+import io.muster.apply.keys.ReceiptBlock;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.raft.EntryKind;

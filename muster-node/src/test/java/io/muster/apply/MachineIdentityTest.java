@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.StateMachine;
+import io.muster.apply.entry.Fingerprint;
 import io.muster.apply.handler.HandlerTraits;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.release.ApplicationCode;
 import io.muster.release.CodeOutline;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.muster.CommandId;
+import io.muster.apply.entry.Envelope;
 import io.muster.codec.Codecs;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
@@ -78,9 +79,9 @@ class OldLimitsTest {
             LiveState live = changed(change);
             assertEquals(
                     message,
-                    assertThrows(NotEncodableException.class, () -> saveForRollback("g", live, GroupSecret.WORK_MARK))
+                    assertThrows(NotEncodableException.class, () -> saveForRollback("g", live, Envelope.WORK_MARK))
                             .getMessage());
-            saveForRollback("g", live, GroupSecret.VALUES_MARK, GroupSecret.WORK_MARK);
+            saveForRollback("g", live, Envelope.VALUES_MARK, Envelope.WORK_MARK);
             saveForRollback("muster-data", live);
         });
     }

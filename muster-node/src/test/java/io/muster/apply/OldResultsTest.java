@@ -11,6 +11,7 @@ import io.muster.ApplyContext;
 import io.muster.CommandId;
 import io.muster.CommandResult;
 import io.muster.StateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.codec.Codecs;
 import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;

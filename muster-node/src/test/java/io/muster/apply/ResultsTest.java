@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.muster.apply.entry.Applied;
+import io.muster.apply.entry.Stored;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;

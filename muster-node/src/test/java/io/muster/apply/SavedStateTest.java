@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
+import io.muster.apply.entry.Applied;
+import io.muster.apply.entry.ApplyLimits;
+import io.muster.apply.entry.Envelope;
 import io.muster.codec.msgpack.Packer;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;

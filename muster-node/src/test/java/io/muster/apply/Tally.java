@@ -1,6 +1,7 @@
 package io.muster.apply;
 
 import io.muster.ApplyContext;
+import io.muster.apply.entry.Fingerprint;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import java.io.DataInputStream;

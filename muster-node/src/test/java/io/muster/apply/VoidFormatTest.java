@@ -3,6 +3,8 @@ package io.muster.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.VoidEntry;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.raft.Entry;

@@ -11,7 +11,7 @@ import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.StateMachine;
 import io.muster.WriteOptions;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.codec.msgpack.Packer;
 import io.muster.node.fixture.Cluster;
 import io.muster.testing.scale.Timeouts;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.apply.Envelope;
-import io.muster.apply.MalformedEnvelopeException;
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.MalformedEnvelopeException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.raft.EntryId;

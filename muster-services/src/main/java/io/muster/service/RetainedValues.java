@@ -11,8 +11,8 @@ import io.muster.inspect.History;
 import io.muster.internal.NodeInternals;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.topic.TopicStatus;
-import io.muster.service.topic.internal.ChangeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ record RetainedValues(Services services) {
     private boolean hasBacklog(String group) {
         try {
             History history = NodeInternals.of(services.node()).replicas().history();
-            ChangeSource source = ForwardingHandler.find(history.handlerOf(group), ChangeSource.class);
+            BacklogHandler source = ForwardingHandler.find(history.handlerOf(group), BacklogHandler.class);
             return source != null && source.holdsAny();
         } catch (ServiceException noLocalBeans) {
             return false;

@@ -5,7 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.muster.ApplyContext;
 import io.muster.MusterNode;
 import io.muster.WriteOptions;
-import io.muster.service.topic.internal.ChangeSource;
+import io.muster.service.internal.backlog.BacklogHandler;
+import io.muster.service.topic.internal.ChangeFeed;
 import io.muster.service.topic.internal.MessageType;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.scale.Timeouts;
@@ -19,9 +20,9 @@ final class EchoHandler implements CommandHandler {
     static final String TOPIC = "echoes";
 
     /** Returns the handler with a change stream to {@link #TOPIC}. */
-    static ChangeSource withStream() {
-        return new ChangeSource(
-                new EchoHandler(), List.of(new ChangeSource.Feed(TOPIC, String.class, MessageType.of(String.class))));
+    static BacklogHandler withStream() {
+        return new BacklogHandler(
+                new EchoHandler(), List.of(new ChangeFeed(TOPIC, String.class, MessageType.of(String.class))));
     }
 
     /** Writes a command whose event is a character, repeated. */

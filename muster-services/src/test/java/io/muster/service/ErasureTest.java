@@ -13,7 +13,7 @@ import io.muster.MusterConfig;
 import io.muster.SessionExpiredException;
 import io.muster.StateMachine;
 import io.muster.WriteOptions;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.inspect.Erasure.Holder;
 import io.muster.log.LogDevice;
 import io.muster.service.backup.internal.ClusterErasure;

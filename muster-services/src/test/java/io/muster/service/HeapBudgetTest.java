@@ -12,7 +12,7 @@ import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.StateMachine;
 import io.muster.WriteOptions;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.config.ClientIds;
 import io.muster.internal.NodeInternals;
 import io.muster.scope.OwnKeys;

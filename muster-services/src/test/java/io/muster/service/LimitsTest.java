@@ -11,11 +11,11 @@ import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.Schedule;
 import io.muster.service.topic.DurableTopic;
 import io.muster.service.topic.Retention;
-import io.muster.service.topic.internal.ChangeSource;
 import io.muster.service.topic.internal.TopicModule;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
@@ -39,7 +39,7 @@ class LimitsTest {
     private static final int TOTAL = 3072 * KIB;
 
     private final Map<String, Services> services = new TreeMap<>();
-    private final Map<String, ChangeSource> sources = new TreeMap<>();
+    private final Map<String, BacklogHandler> sources = new TreeMap<>();
     private final List<String> events = new ArrayList<>();
     private String window = "24h";
     private int refusals;

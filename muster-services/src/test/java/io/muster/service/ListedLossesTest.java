@@ -9,6 +9,7 @@ import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
@@ -19,7 +20,7 @@ import io.muster.service.schedule.Schedule;
 import io.muster.service.topic.DurableTopic;
 import io.muster.service.topic.Retention;
 import io.muster.service.topic.Subscription;
-import io.muster.service.topic.internal.ChangeSource;
+import io.muster.service.topic.internal.ChangeFeed;
 import io.muster.service.topic.internal.MessageType;
 import io.muster.service.topic.internal.TopicModule;
 import io.muster.service.workflow.StartOptions;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -161,32 +163,37 @@ class ListedLossesTest {
     }
 
     @Test
-    void anEventThatIsDroppedBesideAnOlderMemberIsListed() {
-        AtomicReference<ChangeSource> source = new AtomicReference<>();
-        List<ChangeSource.Feed> feeds =
-                List.of(new ChangeSource.Feed("events", String.class, MessageType.of(String.class)));
+    void onlyAnEntryWithoutTheMarkDropsALargeEventAndThatIsListed() {
+        AtomicReference<BacklogHandler> source = new AtomicReference<>();
+        Map<String, BacklogHandler> sources = new HashMap<>();
+        List<ChangeFeed> feeds =
+                List.of(new ChangeFeed("events", String.class, MessageType.of(String.class)));
         // With placement, the cluster has a default group, whose handler the test replaces.
         cluster = new ServiceCluster(
                 1,
                 Map.of("muster.placement.enabled", "true"),
                 handler -> handler.equals(CommandHandler.NONE)
-                        ? source.updateAndGet(former -> new ChangeSource(new Publisher(), feeds))
+                        ? source.updateAndGet(former -> new BacklogHandler(new Publisher(), feeds))
                         : handler,
-                on -> on.unwrap(TopicModule.class).relay(MusterNode.DEFAULT_GROUP, source.get()),
+                on -> {
+ sources.put(on.node().id(), source.get());
+ on.unwrap(TopicModule.class).relay(MusterNode.DEFAULT_GROUP, source.get());
+ },
                 Service.TOPICS);
-        // The restarted nodes cannot tell which version the absent one runs.
+        // The leader marks its entries although it has not heard the absent member.
         cluster.sim().ids().forEach(cluster.sim()::crash);
         List.of("n1", "n2").forEach(cluster.sim()::restart);
         run(10);
         Group group = node().node().group(MusterNode.DEFAULT_GROUP);
         group.call(new byte[1], WriteOptions.of(Duration.ofSeconds(5)));
-        assertEquals(List.of(), listed("MUSTER-0952"));
-
         group.call(new byte[300], WriteOptions.of(Duration.ofSeconds(5)));
         run(2);
+        assertEquals(List.of(), listed("MUSTER-0952"));
+        assertEquals(2, node().topics().durable("events", String.class).status().nextOffset());
+
+        var _ = sources.get(node().node().id()).apply(new byte[300], LogEntry.at(0));
+        run(2);
         assertEquals(List.of("topic events"), listed("MUSTER-0952"));
-        assertEquals(
-                1, node().topics().durable("events", String.class).read(0, 10).size());
 
         jump(Duration.ofHours(25));
         assertEquals(List.of(), listed("MUSTER-0952"));

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.ApplyContext;
 import io.muster.OverloadedException;
 import io.muster.WriteOptions;
+import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.job.JobOptions;
 import io.muster.service.topic.DurableTopic;
 import io.muster.service.topic.Retention;
-import io.muster.service.topic.internal.ChangeSource;
 import io.muster.service.topic.internal.TopicModule;
 import io.muster.service.work.internal.WorkflowModule;
 import io.muster.spi.CommandHandler;
@@ -42,7 +42,7 @@ public final class OrderChain {
     private final String group;
     private final Map<String, AutoCloseable> consumers = new TreeMap<>();
     private final Map<String, Desk> desks = new TreeMap<>();
-    private final Map<String, ChangeSource> sources = new TreeMap<>();
+    private final Map<String, BacklogHandler> sources = new TreeMap<>();
 
     /** The first letter of a command names its method: {@code p} publishes the rest, and {@code m} mails it. */
     private static final class Desk implements CommandHandler {
@@ -101,7 +101,7 @@ public final class OrderChain {
     /** Returns the handler of the group for the next start of a node. */
     public CommandHandler handler(String node) {
         desks.put(node, new Desk());
-        sources.put(node, new ChangeSource(desks.get(node), List.of()));
+        sources.put(node, new BacklogHandler(desks.get(node), List.of()));
         return sources.get(node);
     }
 
@@ -113,7 +113,7 @@ public final class OrderChain {
 
     /** Starts the relays and the consumer of a member. */
     public void install(Services services) {
-        ChangeSource source = sources.get(services.node().id());
+        BacklogHandler source = sources.get(services.node().id());
         services.unwrap(TopicModule.class).relay(group, source);
         services.unwrap(WorkflowModule.class).relay(group, source);
         AutoCloseable consumer = topic(services).consume("shipping", message -> {

@@ -8,12 +8,12 @@ import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.internal.NodeInternals;
 import io.muster.service.collection.ReplicatedRef;
+import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.lock.Held;
 import io.muster.service.schedule.Misfire;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.Schedule;
 import io.muster.service.topic.Subscription;
-import io.muster.service.topic.internal.ChangeSource;
 import io.muster.service.topic.internal.TopicModule;
 import io.muster.testing.scale.Timeouts;
 import java.io.ByteArrayInputStream;
@@ -50,7 +50,7 @@ class RestoredServicesTest {
         if (backup.size() > 0) {
             DataDirectory.at(directory.resolve(name)).restore(new ByteArrayInputStream(backup.toByteArray()));
         }
-        ChangeSource source = EchoHandler.withStream();
+        BacklogHandler source = EchoHandler.withStream();
         Services services = Services.start(
                 MusterNode.builder()
                         .preset(Preset.TESTING)

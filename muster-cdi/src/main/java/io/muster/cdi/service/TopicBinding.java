@@ -12,6 +12,7 @@ import io.muster.codes.ServiceCodes;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.WriteScope;
+import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.internal.builds.StoredName.Kind;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
@@ -23,7 +24,7 @@ import io.muster.service.topic.SubscriberOptions;
 import io.muster.service.topic.TopicMessage;
 import io.muster.service.topic.Topics;
 import io.muster.service.topic.TransientTopic;
-import io.muster.service.topic.internal.ChangeSource;
+import io.muster.service.topic.internal.ChangeFeed;
 import io.muster.service.topic.internal.MessageType;
 import io.muster.service.topic.internal.TopicModule;
 import io.muster.service.work.internal.WorkflowModule;
@@ -68,8 +69,8 @@ final class TopicBinding implements ServiceBinding {
     private final Map<String, InjectionSite> injected = new TreeMap<>();
     private final Set<String> transientSites = new TreeSet<>();
     private final List<Consumer> consumers = new ArrayList<>();
-    private final Map<String, ChangeSource.Feed> feeds = new TreeMap<>();
-    private final Map<String, ChangeSource> sources = new LinkedHashMap<>();
+    private final Map<String, ChangeFeed> feeds = new TreeMap<>();
+    private final Map<String, BacklogHandler> sources = new LinkedHashMap<>();
 
     @Override
     public void inspect(InjectionSite site, Inspection inspection) {
@@ -114,7 +115,7 @@ final class TopicBinding implements ServiceBinding {
                 String topic = inspection.expand(stream.topic());
                 use(new Key(topic, true), stream.events(), bean.getSimpleName());
                 inspection.names().addValues(topic, stream.events(), bean);
-                feeds.put(topic, new ChangeSource.Feed(topic, stream.events(), MessageType.of(stream.events())));
+                feeds.put(topic, new ChangeFeed(topic, stream.events(), MessageType.of(stream.events())));
             });
         }
         for (Method method : inspection.annotated(bean, TopicConsumer.class)) {
@@ -222,7 +223,7 @@ final class TopicBinding implements ServiceBinding {
     /** Wraps the handler even if no change stream is declared, as a snapshot may hold events of an earlier build. */
     @Override
     public CommandHandler decorate(String group, CommandHandler handler) {
-        ChangeSource source = new ChangeSource(handler, List.copyOf(feeds.values()));
+        BacklogHandler source = new BacklogHandler(handler, List.copyOf(feeds.values()));
         sources.put(group, source);
         return source;
     }

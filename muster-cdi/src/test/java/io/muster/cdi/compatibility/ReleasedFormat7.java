@@ -12,7 +12,7 @@ import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.Preset;
 import io.muster.WriteOptions;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
 import io.muster.cdi.Read;

@@ -9,7 +9,7 @@ import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.StateMachine;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.codec.StateFindings;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.read.ReadOptions;

@@ -3,7 +3,7 @@ package io.muster.node.admin;
 import io.muster.Administration;
 import io.muster.Consistency;
 import io.muster.ServiceException;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.codec.view.Excerpt;
 import io.muster.codes.NodeCodes;
 import io.muster.log.LogStore;

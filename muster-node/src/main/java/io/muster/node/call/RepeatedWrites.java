@@ -2,7 +2,7 @@ package io.muster.node.call;
 
 import io.muster.CommandId;
 import io.muster.MusterException;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.apply.handler.HandlerTraits;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.raft.Entry;

@@ -8,7 +8,7 @@ import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;

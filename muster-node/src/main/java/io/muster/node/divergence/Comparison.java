@@ -1,7 +1,7 @@
 package io.muster.node.divergence;
 
-import io.muster.apply.Applied;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.entry.Applied;
 import io.muster.node.standing.ReplicaStanding.Verdict;
 import io.muster.raft.Entry;
 import java.util.List;

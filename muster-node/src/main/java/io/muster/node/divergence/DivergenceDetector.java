@@ -2,10 +2,10 @@ package io.muster.node.divergence;
 
 import io.muster.ClusterEvent;
 import io.muster.MusterConfig;
-import io.muster.apply.Applied;
-import io.muster.apply.BulkFormat;
-import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.entry.Applied;
+import io.muster.apply.entry.BulkFormat;
+import io.muster.apply.entry.Envelope;
 import io.muster.codec.PortableDigest;
 import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;

@@ -1,6 +1,6 @@
 package io.muster.node.divergence;
 
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package io.muster.node.groups;
 
 import io.muster.GroupException;
 import io.muster.MusterConfig;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.NodeSessions;

@@ -1,7 +1,7 @@
 package io.muster.node.history;
 
-import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.entry.Envelope;
 import io.muster.log.LogDevice;
 import io.muster.log.LogStore;
 import io.muster.raft.Entry;

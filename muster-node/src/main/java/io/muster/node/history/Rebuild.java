@@ -2,11 +2,11 @@ package io.muster.node.history;
 
 import io.muster.ApplyHaltedException;
 import io.muster.ServiceException;
-import io.muster.apply.ApplyLimits;
-import io.muster.apply.Envelope;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
+import io.muster.apply.entry.ApplyLimits;
+import io.muster.apply.entry.Envelope;
 import io.muster.apply.handler.HandlerTraits;
 import io.muster.heap.HeapBudget;
 import io.muster.inspect.History;

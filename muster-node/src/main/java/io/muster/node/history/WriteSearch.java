@@ -1,7 +1,7 @@
 package io.muster.node.history;
 
 import io.muster.CommandId;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.codec.view.ArgumentSearch;
 import io.muster.codec.view.Excerpt;
 import io.muster.inspect.History;

@@ -2,7 +2,7 @@ package io.muster.node.loop;
 
 import io.muster.CommandId;
 import io.muster.MusterException;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.AppliedCall;
 import io.muster.node.call.LoopEvent;

@@ -1,6 +1,6 @@
 package io.muster.node.release;
 
-import io.muster.apply.IdempotencyKeys;
+import io.muster.apply.keys.IdempotencyKeys;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.standing.ReplicaStanding;

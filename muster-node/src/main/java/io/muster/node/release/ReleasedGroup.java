@@ -1,7 +1,7 @@
 package io.muster.node.release;
 
 import io.muster.Preset;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.heap.HeapBudget;
 import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.LocalGroup;

@@ -2,11 +2,11 @@ package io.muster.node.release;
 
 import io.muster.CommandRejectedException;
 import io.muster.MusterConfig;
-import io.muster.apply.ApplyLimits;
-import io.muster.apply.Envelope;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
+import io.muster.apply.entry.ApplyLimits;
+import io.muster.apply.entry.Envelope;
 import io.muster.apply.handler.HandlerTraits;
 import io.muster.codes.NodeCodes;
 import io.muster.node.divergence.BuildsFile;

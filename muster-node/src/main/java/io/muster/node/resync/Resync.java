@@ -1,6 +1,6 @@
 package io.muster.node.resync;
 
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;

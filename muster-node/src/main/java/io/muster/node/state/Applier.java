@@ -1,7 +1,7 @@
 package io.muster.node.state;
 
-import io.muster.apply.Applied;
 import io.muster.apply.WriteFailedException;
+import io.muster.apply.entry.Applied;
 import io.muster.codec.type.Losses;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;

@@ -1,7 +1,7 @@
 package io.muster.node.state;
 
-import io.muster.apply.Applied;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.entry.Applied;
 import io.muster.raft.Entry;
 import io.muster.spi.Tracer;
 import java.util.function.Function;

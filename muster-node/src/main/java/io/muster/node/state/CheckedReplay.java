@@ -1,9 +1,9 @@
 package io.muster.node.state;
 
-import io.muster.apply.Applied;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.VoidDecision;
+import io.muster.apply.entry.Applied;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.SnapshotMark;

@@ -1,8 +1,8 @@
 package io.muster.node.state;
 
-import io.muster.apply.Applied;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.entry.Applied;
 import io.muster.node.call.WriteGate;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.events.NoticeHub;

@@ -1,6 +1,6 @@
 package io.muster.node.state;
 
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.SnapshotMark;

@@ -1,10 +1,10 @@
 package io.muster.node.state;
 
 import io.muster.ApplyHaltedException;
-import io.muster.apply.ApplyLimits;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
 import io.muster.apply.VoidDecision;
+import io.muster.apply.entry.ApplyLimits;
 import io.muster.raft.SnapshotMark;
 import io.muster.release.LocalRelease;
 import io.muster.snapshot.SnapshotDamagedException;

@@ -2,9 +2,9 @@ package io.muster.node.state;
 
 import io.muster.ApplyHaltedException;
 import io.muster.apply.ReplicatedState;
-import io.muster.apply.TypedStateMachine;
 import io.muster.apply.handler.ForwardingHandler;
 import io.muster.apply.handler.HandlerTraits;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.raft.Entry;
 import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;

@@ -2,7 +2,7 @@ package io.muster.node.state;
 
 import io.muster.ClusterStatus.Phase;
 import io.muster.NotReadyException;
-import io.muster.apply.Applied;
+import io.muster.apply.entry.Applied;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;

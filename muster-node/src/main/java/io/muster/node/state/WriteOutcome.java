@@ -1,8 +1,8 @@
 package io.muster.node.state;
 
-import io.muster.apply.Applied;
-import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.entry.Applied;
+import io.muster.apply.entry.Envelope;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.release.ApplicationCode;

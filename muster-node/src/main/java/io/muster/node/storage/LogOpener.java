@@ -2,7 +2,7 @@ package io.muster.node.storage;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.codes.ConfigCodes;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogDevice;

@@ -3,7 +3,7 @@ package io.muster.node.telemetry;
 import io.muster.Consistency;
 import io.muster.MusterConfig;
 import io.muster.Outcome;
-import io.muster.apply.KeyBudget;
+import io.muster.apply.keys.KeyBudget;
 import io.muster.codec.CopyBudget;
 import io.muster.config.CountLimits;
 import io.muster.config.RuntimeKeys;

@@ -2,8 +2,8 @@ package io.muster.node.telemetry;
 
 import io.muster.CommandId;
 import io.muster.NotReadyException;
-import io.muster.apply.Envelope;
-import io.muster.apply.MalformedEnvelopeException;
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.MalformedEnvelopeException;
 import io.muster.config.CountLimits;
 import io.muster.internal.NodeInternals;
 import io.muster.raft.Entry;

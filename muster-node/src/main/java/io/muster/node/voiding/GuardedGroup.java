@@ -1,6 +1,6 @@
 package io.muster.node.voiding;
 
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;

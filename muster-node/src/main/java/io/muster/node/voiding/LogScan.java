@@ -1,7 +1,7 @@
 package io.muster.node.voiding;
 
 import io.muster.apply.VoidDecision;
-import io.muster.apply.VoidEntry;
+import io.muster.apply.entry.VoidEntry;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.raft.Entry;

@@ -1,9 +1,9 @@
 package io.muster.node.voiding;
 
 import io.muster.ApplyHaltedException;
-import io.muster.apply.Envelope;
 import io.muster.apply.VoidDecision;
-import io.muster.apply.VoidEntry;
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.VoidEntry;
 import io.muster.codes.NodeCodes;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.loop.VoidProposer;

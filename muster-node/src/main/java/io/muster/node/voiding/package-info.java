@@ -9,7 +9,7 @@
  *   <li>The write is <em>voided</em>. A stopped replica asks every member that holds the state. If each has stopped
  *       there and is certain that it never made the write visible, each <em>promises</em> on its disk that it never
  *       will. A member that was never sent the write need not answer. The leader then appends a {@link
- *       io.muster.apply.VoidEntry}. A stopped replica reads ahead in its log to find it.
+ *       io.muster.apply.entry.VoidEntry}. A stopped replica reads ahead in its log to find it.
  * </ul>
  *
  * <p>A write may have been answered by a member that is absent, by an earlier process, or from a lost data directory.

@@ -1,7 +1,7 @@
 package io.muster.node.write;
 
 import io.muster.MusterConfig;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.apply.handler.WorkSource;
 import io.muster.config.RuntimeKeys;
 import io.muster.duty.ConfinedTo;

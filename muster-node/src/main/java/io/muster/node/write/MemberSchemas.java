@@ -2,7 +2,7 @@ package io.muster.node.write;
 
 import io.muster.CommandId;
 import io.muster.MusterException;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.codec.CommandSchema;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codes.NodeCodes;

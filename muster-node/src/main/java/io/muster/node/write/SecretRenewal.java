@@ -1,7 +1,7 @@
 package io.muster.node.write;
 
-import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.entry.Envelope;
 import io.muster.duty.ConfinedTo;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

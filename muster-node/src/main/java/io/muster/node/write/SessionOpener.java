@@ -3,7 +3,7 @@ package io.muster.node.write;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.NodeSession;

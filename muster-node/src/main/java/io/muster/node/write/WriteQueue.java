@@ -1,7 +1,7 @@
 package io.muster.node.write;
 
-import io.muster.apply.Envelope;
-import io.muster.apply.MalformedEnvelopeException;
+import io.muster.apply.entry.Envelope;
+import io.muster.apply.entry.MalformedEnvelopeException;
 import io.muster.apply.handler.HandlerTraits;
 import io.muster.apply.handler.ServiceRules;
 import io.muster.duty.ConfinedTo;

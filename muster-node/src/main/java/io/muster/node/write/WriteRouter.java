@@ -8,7 +8,7 @@ import io.muster.NoQuorumException;
 import io.muster.NotLeaderException;
 import io.muster.OverloadedException;
 import io.muster.SessionExpiredException;
-import io.muster.apply.Applied;
+import io.muster.apply.entry.Applied;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.node.call.RefusalCode;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import io.muster.ApplyContext;
 import io.muster.MusterConfig;
 import io.muster.StateMachine;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.node.events.EventHub;
 import io.muster.node.telemetry.NodeMetrics;
 import io.muster.node.threads.NodeEnvironment;

@@ -15,7 +15,7 @@ import io.muster.GroupException.Reason;
 import io.muster.Member;
 import io.muster.Outcome;
 import io.muster.StateMachine;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.log.LogStore;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;

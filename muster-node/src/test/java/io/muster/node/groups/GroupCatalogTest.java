@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.node.groups.GroupCatalog.Answer;
 import io.muster.node.groups.GroupCatalog.Create;
 import io.muster.node.groups.GroupCatalog.Delete;

@@ -9,7 +9,7 @@ import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.StateMachine;
 import io.muster.WriteOptions;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.inspect.History;
 import io.muster.inspect.Rewindable;
 import io.muster.internal.NodeInternals;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.apply.VoidDecision;
-import io.muster.apply.VoidEntry;
 import io.muster.apply.WriteFailedException;
+import io.muster.apply.entry.VoidEntry;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.ApplyContext;
 import io.muster.CommandId;
 import io.muster.MusterConfig;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.duty.Mailbox;
 import io.muster.duty.WakeSignal;
 import io.muster.log.MemoryDevice;

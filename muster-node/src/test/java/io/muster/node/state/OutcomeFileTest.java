@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandId;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.log.LogDevice;
 import io.muster.log.MemoryDevice;
 import io.muster.raft.Entry;

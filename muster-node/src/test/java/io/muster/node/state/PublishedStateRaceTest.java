@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.ApplyContext;
 import io.muster.ClusterStatus.Phase;
 import io.muster.CommandId;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.duty.Race;
 import io.muster.node.telemetry.NodeHealth;
 import io.muster.raft.Entry;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.muster.CommandId;
 import io.muster.NotReadyException;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.heap.HeapBudget;
 import io.muster.heap.HeapReport;
 import io.muster.heap.JvmHeap;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.muster.CommandId;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.node.call.RemoteCall;
 import io.muster.node.call.Waiter;
 import io.muster.raft.Effect;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandId;
-import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.entry.Envelope;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.spi.CommandHandler;

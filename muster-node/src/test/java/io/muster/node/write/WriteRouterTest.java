@@ -16,7 +16,7 @@ import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.StorageException;
 import io.muster.StorageException.Reason;
-import io.muster.apply.Envelope;
+import io.muster.apply.entry.Envelope;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.NodeSessions;

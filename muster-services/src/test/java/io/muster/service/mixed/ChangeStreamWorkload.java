@@ -14,10 +14,11 @@ import io.muster.config.ClientIds;
 import io.muster.scope.ReplayScope;
 import io.muster.service.Services;
 import io.muster.service.internal.WriteScope;
+import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.job.JobOptions;
 import io.muster.service.topic.TopicMessage;
 import io.muster.service.topic.TopicStatus;
-import io.muster.service.topic.internal.ChangeSource;
+import io.muster.service.topic.internal.ChangeFeed;
 import io.muster.service.topic.internal.MessageType;
 import io.muster.service.topic.internal.TopicModule;
 import io.muster.service.work.internal.WorkflowModule;
@@ -135,7 +136,7 @@ final class ChangeStreamWorkload implements Workload {
     private final Keys keys;
     private final Tally tally;
     private final Map<String, Dispenser> dispensers = new TreeMap<>();
-    private final Map<String, ChangeSource> sources = new TreeMap<>();
+    private final Map<String, BacklogHandler> sources = new TreeMap<>();
     private final Set<String> tickets = new TreeSet<>();
     private final Set<String> requests = new TreeSet<>();
     private Recovery recovery = Recovery.NONE;
@@ -172,9 +173,9 @@ final class ChangeStreamWorkload implements Workload {
 
     @Override
     public void declare(String node, Map<String, CommandHandler> groups) {
-        ChangeSource.Feed feed = new ChangeSource.Feed(TOPIC, String.class, MessageType.of(String.class));
+        ChangeFeed feed = new ChangeFeed(TOPIC, String.class, MessageType.of(String.class));
         dispensers.put(node, new Dispenser());
-        sources.put(node, new ChangeSource(dispensers.get(node), List.of(feed)));
+        sources.put(node, new BacklogHandler(dispensers.get(node), List.of(feed)));
         groups.put(MusterNode.DEFAULT_GROUP, sources.get(node));
     }
 
@@ -186,7 +187,7 @@ final class ChangeStreamWorkload implements Workload {
 
     @Override
     public void install(Services services) {
-        ChangeSource source = sources.get(ClientIds.nameOf(services.node().id()));
+        BacklogHandler source = sources.get(ClientIds.nameOf(services.node().id()));
         services.unwrap(TopicModule.class).relay(MusterNode.DEFAULT_GROUP, source);
         services.unwrap(WorkflowModule.class).relay(MusterNode.DEFAULT_GROUP, source);
     }
@@ -220,7 +221,7 @@ final class ChangeStreamWorkload implements Workload {
 
     @Override
     public boolean idle(Services services) {
-        ChangeSource source = sources.get(services.node().id());
+        BacklogHandler source = sources.get(services.node().id());
         if (Stream.of(WriteScope.Kind.values()).anyMatch(source::holds)
                 || jobs(services).anyMatch(count -> !count.state().closed())
                 || !jobsByTicket.keySet().containsAll(tickets)) {

@@ -1,8 +1,8 @@
 package io.muster.testing.host;
 
-import io.muster.apply.ApplyLimits;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
+import io.muster.apply.entry.ApplyLimits;
 import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.type.Losses;
 import io.muster.node.call.LockedSection;

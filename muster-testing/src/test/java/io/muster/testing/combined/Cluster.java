@@ -6,7 +6,7 @@ import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.MusterException;
 import io.muster.MusterNode;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.LivenessProbe;
 import io.muster.testing.SimNodes;

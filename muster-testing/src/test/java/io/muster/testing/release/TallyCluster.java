@@ -7,7 +7,7 @@ import io.muster.ApplyContext;
 import io.muster.ClusterStatus;
 import io.muster.MusterException;
 import io.muster.StateMachine;
-import io.muster.apply.TypedStateMachine;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.testing.SimNodes;
 import io.muster.testing.sim.BlockingWrites;
 import io.muster.testing.sim.SimWorld;

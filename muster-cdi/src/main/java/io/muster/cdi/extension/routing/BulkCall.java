@@ -5,7 +5,7 @@ import io.muster.CommandResult;
 import io.muster.Group;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
-import io.muster.apply.BulkFormat;
+import io.muster.apply.entry.BulkFormat;
 import io.muster.cdi.Bulk;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.replica.ResultCodec;

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandId;
-import io.muster.apply.Applied;
-import io.muster.apply.ApplyLimits;
-import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
+import io.muster.apply.entry.Applied;
+import io.muster.apply.entry.ApplyLimits;
+import io.muster.apply.entry.Envelope;
 import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.cdi.Container;
 import io.muster.cdi.Deterministic;

@@ -137,7 +137,7 @@ final class Activation {
         Object target = object(method.component());
         @Nullable
         Object[] values = decoded != null ? decoded : method.arguments().decode(arguments.array());
-        return Turn.<@Nullable Object>runMethod(() -> invoke(method.method(), target, values));
+        return EntityRun.<@Nullable Object>runMethod(() -> invoke(method.method(), target, values));
     }
 
     private static @Nullable Object invoke(Method method, Object target, @Nullable Object[] arguments)

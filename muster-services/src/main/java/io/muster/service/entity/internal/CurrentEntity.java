@@ -15,8 +15,8 @@ public final class CurrentEntity implements EntityContext {
 
     private CurrentEntity() {}
 
-    private static Turn turn() {
-        Turn turn = Turn.current();
+    private static EntityRun turn() {
+        EntityRun turn = EntityRun.current();
         if (turn == null) {
             throw new IllegalStateException(
                     "no entity runs on this thread: use EntityContext only inside an @Rpc or @OnIdle method");

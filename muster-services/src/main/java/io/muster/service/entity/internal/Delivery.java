@@ -51,7 +51,7 @@ final class Delivery implements Activation.Job {
     private final Activation entity;
     private final Inboxes.Message message;
     private final RpcMethod method;
-    private @Nullable Turn lastTurn;
+    private @Nullable EntityRun lastTurn;
 
     /** The decoded arguments for the first turn. A method may change them, so a further turn decodes its own. */
     private @Nullable Object @Nullable [] decoded;
@@ -133,15 +133,15 @@ final class Delivery implements Activation.Job {
         worker.count(entity, result);
     }
 
-    private Turn newTurn() throws InterruptedException {
+    private EntityRun newTurn() throws InterruptedException {
         if (!leader.active()) {
             throw new InterruptedException();
         }
-        lastTurn = new Turn(worker, entity, message, message.id(), message.call());
+        lastTurn = new EntityRun(worker, entity, message, message.id(), message.call());
         return lastTurn;
     }
 
-    private InboxCommand.Done invoke(Turn turn) throws Exception {
+    private InboxCommand.Done invoke(EntityRun turn) throws Exception {
         @Nullable Object[] arguments = decoded;
         decoded = null;
         OverloadWait overload = leader.newWait(
@@ -158,7 +158,7 @@ final class Delivery implements Activation.Job {
      * Adds the ids of the turn's nested calls to {@code done}, so that their replies can be removed early. The ids are
      * left out if the command would become too large, because recording the outcome matters more.
      */
-    private InboxCommand.Done withNested(InboxCommand.Done done, @Nullable Turn turn) {
+    private InboxCommand.Done withNested(InboxCommand.Done done, @Nullable EntityRun turn) {
         List<String> nested = turn == null ? null : turn.nested();
         if (nested == null) {
             return done;
@@ -172,8 +172,8 @@ final class Delivery implements Activation.Job {
     }
 
     private InboxCommand plain() throws InterruptedException {
-        Turn turn = newTurn();
-        Turn.Ending<InboxCommand.Done> ending = turn.attempt(() -> invoke(turn));
+        EntityRun turn = newTurn();
+        EntityRun.Ending<InboxCommand.Done> ending = turn.attempt(() -> invoke(turn));
         return ending.failure() == null ? Objects.requireNonNull(ending.value()) : threw(ending.failure());
     }
 
@@ -187,7 +187,7 @@ final class Delivery implements Activation.Job {
                 operation(),
                 method.transactional());
         while (true) {
-            Turn turn = newTurn();
+            EntityRun turn = newTurn();
             SqlSteps.Result result = worker.sql().run(step, this::secrets, connection -> {
                 turn.lend(connection);
                 InboxCommand.Done done = turn.run(() -> invoke(turn));

@@ -110,7 +110,7 @@ final class DirectCalls {
                                         entity,
                                         method,
                                         call.arguments(),
-                                        new Turn(worker, entity, null, id, call).cancelledWhen(late),
+                                        new EntityRun(worker, entity, null, id, call).cancelledWhen(late),
                                         () -> begin(entity, method, request))
                                 : new DirectResponse.Refused("it is busy"));
             }
@@ -155,8 +155,8 @@ final class DirectCalls {
     }
 
     private DirectResponse run(
-            Activation entity, RpcMethod method, Bytes arguments, Turn turn, Callable<DirectResponse> code) {
-        Turn.Ending<DirectResponse> ending = turn.attempt(code);
+            Activation entity, RpcMethod method, Bytes arguments, EntityRun turn, Callable<DirectResponse> code) {
+        EntityRun.Ending<DirectResponse> ending = turn.attempt(code);
         Throwable failure = ending.failure();
         worker.count(entity, failure == null ? "returned" : "threw");
         if (failure == null) {
@@ -235,7 +235,7 @@ final class DirectCalls {
                                 stream.entity(),
                                 stream.method(),
                                 stream.arguments(),
-                                new Turn(worker, stream.entity(), null, id, null),
+                                new EntityRun(worker, stream.entity(), null, id, null),
                                 () -> page(request.stream(), stream));
             });
         });

@@ -107,7 +107,7 @@ final class DirectClient {
     }
 
     private DirectResponse send(String node, Address to, DirectRequest request, Duration limit) {
-        Turn turn = request instanceof DirectRequest.Invoke invoke && invoke.tell() ? null : Turn.current();
+        EntityRun turn = request instanceof DirectRequest.Invoke invoke && invoke.tell() ? null : EntityRun.current();
         try {
             return turn == null ? sendPlain(node, request, limit) : sendNested(node, to, request, limit, turn);
         } catch (NestedWait.CycleException e) {
@@ -131,7 +131,7 @@ final class DirectClient {
         return response(answer, limit.plus(Driver.IDLE)).orElseThrow(() -> noResponse(node));
     }
 
-    private DirectResponse sendNested(String node, Address to, DirectRequest request, Duration limit, Turn turn)
+    private DirectResponse sendNested(String node, Address to, DirectRequest request, Duration limit, EntityRun turn)
             throws InterruptedException, NestedWait.CycleException {
         String id = turn.newId();
         var answer = NestedRequest.SEND.ask(shards.node().requests(), node, new NestedRequest.Send(id, request), limit);

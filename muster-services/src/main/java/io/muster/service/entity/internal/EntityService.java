@@ -94,7 +94,7 @@ final class EntityService implements ClusterEntities {
         SortedMap<String, String> values =
                 registry.contexts().capture(shards.node().telemetry().tracer());
         if (forbidsWrites) {
-            values.put(Turn.FORBIDS_WRITES, "");
+            values.put(EntityRun.FORBIDS_WRITES, "");
         }
         return values.isEmpty() ? null : new CallContexts.Values(values);
     }
@@ -289,7 +289,7 @@ final class EntityService implements ClusterEntities {
             if (key == null) {
                 RequestKey.refuse("tellAll without a key");
             }
-            Turn turn = Turn.current();
+            EntityRun turn = EntityRun.current();
             if (key == null && turn != null && turn.message() != null) {
                 // In a persisted method, tells without a key are committed with the method's result.
                 return Entities.super.tellAll(ids, null, tells);

@@ -28,7 +28,7 @@ final class NestedWait {
 
     private final PartClient<?, ?, ?> shards;
     private final Host host;
-    private final Turn turn;
+    private final EntityRun turn;
     private final NestedRequest.Wait own;
     private long deadline;
     private CycleSearch.@Nullable Cycle found;
@@ -38,7 +38,7 @@ final class NestedWait {
         Optional<T> await(Duration limit) throws InterruptedException;
     }
 
-    NestedWait(PartClient<?, ?, ?> shards, Turn turn, NestedRequest.Call call) {
+    NestedWait(PartClient<?, ?, ?> shards, EntityRun turn, NestedRequest.Call call) {
         this.shards = shards;
         this.host = shards.node().host();
         this.turn = turn;

@@ -108,7 +108,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
             throw misuse(method.name() + " of " + address
                     + " is best effort, so neither the outbox nor tellAll can store it: add persisted = true");
         }
-        check(method, Turn.current() != null, List.of());
+        check(method, EntityRun.current() != null, List.of());
         return new StoredTell(
                 service.locate(model, address.id()).group(),
                 address,
@@ -172,7 +172,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
     /** Returns the reply to a call, or the id of a tell. */
     private @Nullable Object send(ShardId shard, Recorded recorded, boolean tell) throws Throwable {
         RpcMethod method = recorded.method();
-        Turn turn = Turn.current();
+        EntityRun turn = EntityRun.current();
         List<Address> callers = turn == null || tell ? List.of() : turn.chain();
         check(method, turn != null, callers);
         if (method.rpc().persisted()) {
@@ -193,7 +193,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
             ShardId shard, Recorded recorded, boolean tell, List<Address> callers, @Nullable String given)
             throws Throwable {
         RpcMethod method = recorded.method();
-        Turn turn = Turn.current();
+        EntityRun turn = EntityRun.current();
         // Warns of a tell inside a JTA transaction, unless a persisted method commits the tell with its result.
         if (tell && !(method.rpc().persisted() && given == null && turn != null && turn.message() != null)) {
             service.contexts().noteDirectCall("tell");

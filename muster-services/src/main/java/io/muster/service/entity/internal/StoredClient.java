@@ -63,7 +63,7 @@ final class StoredClient {
             String suffix = replaced;
             Supplier<Inboxes.Receipt> store = () -> store(shard, enqueue, key, suffix, timeout);
             // A nested call can be withdrawn, and its key must then not say that it was applied.
-            Inboxes.Receipt receipt = Turn.current() == null ? store.get() : OwnKeys.use(store);
+            Inboxes.Receipt receipt = EntityRun.current() == null ? store.get() : OwnKeys.use(store);
             onStored.accept(receipt.id());
             Duration left = Waits.left(host, deadline).plus(OverloadWait.waitedOnThisThread());
             Object found = await(shard, enqueue.call().to(), receipt, left);
@@ -160,7 +160,7 @@ final class StoredClient {
      */
     private boolean mayPassLimit(ShardId shard, InboxCommand.Call call, long bytes) {
         boolean reserve = shards.hasReserve(shard, bytes);
-        Turn turn = Turn.current();
+        EntityRun turn = EntityRun.current();
         if (turn != null && turn.message() != null && (reserve || turn.shard().equals(shard))) {
             return true;
         }
@@ -200,7 +200,7 @@ final class StoredClient {
     private Object await(ShardId shard, Address to, Inboxes.Receipt receipt, Duration limit) {
         NestedWait.Outcome<Object> ending = pause ->
                 shards.await(shard, InboxQueries.ENDING, receipt, pause).map(StoredClient::outcome);
-        Turn turn = Turn.current();
+        EntityRun turn = EntityRun.current();
         NestedWait wait = turn == null
                 ? null
                 : new NestedWait(shards, turn, new NestedRequest.Call(shard, to, receipt.id(), true));

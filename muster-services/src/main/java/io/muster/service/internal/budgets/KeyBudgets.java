@@ -1,7 +1,7 @@
 package io.muster.service.internal.budgets;
 
 import io.muster.MusterConfig;
-import io.muster.apply.IdempotencyKeys;
+import io.muster.apply.keys.IdempotencyKeys;
 import io.muster.config.RuntimeKeys;
 import io.muster.service.internal.Waits;
 import java.time.Duration;

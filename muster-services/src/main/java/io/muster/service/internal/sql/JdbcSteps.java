@@ -33,7 +33,7 @@ public final class JdbcSteps implements SqlSteps {
     private final Map<String, Long> fences = new ConcurrentHashMap<>();
     private final Map<String, Long> dueAt = new ConcurrentHashMap<>();
     private final Repetitions repetitions = new Repetitions();
-    private final Comparisons comparisons;
+    private final AheadScans comparisons;
     private final String cluster;
     private volatile @Nullable Host host;
     private final Database database;
@@ -52,7 +52,7 @@ public final class JdbcSteps implements SqlSteps {
     public JdbcSteps(String cluster, Database database) {
         this.cluster = cluster;
         this.database = database;
-        this.comparisons = new Comparisons(cluster);
+        this.comparisons = new AheadScans(cluster);
     }
 
     /** Sets the threads and clocks. */
@@ -109,7 +109,7 @@ public final class JdbcSteps implements SqlSteps {
     }
 
     /**
-     * Waits briefly for the {@code Comparison} of a recovered shard, and returns {@code Stalled} if it is not complete.
+     * Waits briefly for the {@code AheadScan} of a recovered shard, and returns {@code Stalled} if it is not complete.
      * Until then, a step cannot know whether it would repeat the SQL of a lost execution.
      */
     private Result awaitComparison(@Nullable Rewind rewind, DataSource source) {

@@ -71,7 +71,7 @@ sealed interface ShardCommand {
     record Relay(
             ShardId source,
             long first,
-            List<ShardOutbox.Letter> letters,
+            List<Letters.Letter> letters,
             @Added(level = Levels.JOBS_AND_RETRIES) boolean afterGap)
             implements ShardCommand {}
 

@@ -42,7 +42,7 @@ final class ShardRunner {
 
     private record Worker(PartWorker worker, Driver scans) {}
 
-    private record Running(ShardTenure tenure, TimerDriver timers, OutboxRelay relay, Map<String, Worker> workers) {}
+    private record Running(ShardTenure tenure, TimerDriver timers, LetterRelay relay, Map<String, Worker> workers) {}
 
     ShardRunner(Shards shards, ShardId id, Map<String, Function<ShardTenure, PartWorker>> factories, Stalls stalls) {
         this.stalls = stalls;
@@ -83,7 +83,7 @@ final class ShardRunner {
             if (worker != null) {
                 worker.worker().notice(addressed.notice());
             }
-        } else if (notice instanceof ShardOutbox.Notice) {
+        } else if (notice instanceof Letters.Notice) {
             driver.wake();
         }
     }
@@ -189,7 +189,7 @@ final class ShardRunner {
         running = new Running(
                 tenure,
                 shards.startTimers(id, stalls),
-                new OutboxRelay(shards, id, stalls, driver::wake),
+                new LetterRelay(shards, id, stalls, driver::wake),
                 new ConcurrentSkipListMap<>());
         if (suspended) {
             tenure.end();

@@ -1,7 +1,7 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.ApplyContext;
-import io.muster.apply.ReleasedKeys;
+import io.muster.apply.keys.ReleasedKeys;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Counter;
@@ -54,13 +54,13 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     /** Has at most one row. It is no counter, because the management API shows those. */
     private final Table<Integer, Bytes> secret;
 
-    private final ShardOutbox outbox;
+    private final Letters outbox;
     private final @Nullable FinishedWork finished;
     private final Map<String, Mounted<?, ?, ?>> parts = new TreeMap<>();
     /** The tables of the shard and of its parts, which are weighed after each entry. */
     private final PartTables[] weighed;
 
-    private final ArrayDeque<ShardOutbox.Letter> toSelf = new ArrayDeque<>();
+    private final ArrayDeque<Letters.Letter> toSelf = new ArrayDeque<>();
 
     /** The size for the heap budget, which any thread may read. Apply never reads it. */
     volatile long publishedBytes;
@@ -91,7 +91,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         this.evictionLevelSince = own.counter("level-4-since");
         this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
         this.secret = own.table("secret", Integer.class, Bytes.class, (key, row) -> 0L);
-        this.outbox = new ShardOutbox(own);
+        this.outbox = new Letters(own);
         declared.forEach(part -> parts.put(part.name(), new Mounted<>(part)));
         this.weighed = Stream.concat(Stream.of(own), parts.values().stream().map(part -> part.declared))
                 .toArray(PartTables[]::new);
@@ -193,7 +193,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                 evictionLevelSince.set(now);
             }
         }
-        for (ShardOutbox.Letter letter = toSelf.poll(); letter != null; letter = toSelf.poll()) {
+        for (Letters.Letter letter = toSelf.poll(); letter != null; letter = toSelf.poll()) {
             run(letter.part(), letter.body(), entry);
         }
         makeRoom(now);
@@ -388,7 +388,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         return new ShardCommand.Relay(id, first, outbox.batch(target, confirmed, maxBytes), first != confirmed + 1);
     }
 
-    ShardOutbox outbox() {
+    Letters outbox() {
         return outbox;
     }
 
@@ -520,12 +520,12 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
         @Override
         public <D> void send(ShardPart<?, D, ?> receiver, ShardId target, D command) {
-            ShardOutbox.Letter letter = new ShardOutbox.Letter(receiver.name(), receiver.encode(command));
+            Letters.Letter letter = new Letters.Letter(receiver.name(), receiver.encode(command));
             if (target.equals(id)) {
                 toSelf.add(letter);
             } else {
                 outbox.post(target, letter, numberFloor());
-                entry().publish(ShardOutbox.Notice.POSTED);
+                entry().publish(Letters.Notice.POSTED);
             }
         }
 

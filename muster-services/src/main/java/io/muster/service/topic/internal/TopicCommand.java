@@ -2,9 +2,9 @@ package io.muster.service.topic.internal;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
+import io.muster.service.internal.backlog.Event;
 import io.muster.service.topic.Retention;
 import java.util.List;
 
@@ -60,6 +60,4 @@ sealed interface TopicCommand {
             return new Piece(topic, type, source, part, at, last, max);
         }
     }
-
-    record Event(EventPosition position, Bytes value) {}
 }

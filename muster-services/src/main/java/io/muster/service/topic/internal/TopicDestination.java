@@ -7,6 +7,9 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.WriteScope;
+import io.muster.service.internal.backlog.Backlog;
+import io.muster.service.internal.backlog.Destination;
+import io.muster.service.internal.backlog.Event;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,15 +27,15 @@ final class TopicDestination implements Destination {
     private final TopicTables tables;
     private final TopicSpace space;
     private final String group;
-    private final Consumer<EventOutbox.Target> typeCheck;
-    private final Set<EventOutbox.Target> refused = new HashSet<>();
+    private final Consumer<Backlog.Target> typeCheck;
+    private final Set<Backlog.Target> refused = new HashSet<>();
 
     TopicDestination(
             ServiceGroup<TopicCommand, TopicReply> topics,
             TopicTables tables,
             TopicSpace space,
             String group,
-            Consumer<EventOutbox.Target> typeCheck) {
+            Consumer<Backlog.Target> typeCheck) {
         this.topics = topics;
         this.tables = tables;
         this.space = space;
@@ -41,30 +44,30 @@ final class TopicDestination implements Destination {
     }
 
     @Override
-    public boolean takes(EventOutbox.Target target) {
+    public boolean takes(Backlog.Target target) {
         return target.work() != WriteScope.Kind.START;
     }
 
     /** Returns the name under which the topic stores the position. Targets that advance apart must not share one. */
-    private String source(EventOutbox.Target target) {
+    private String source(Backlog.Target target) {
         return target.work() == null ? group : group + "/" + target.type();
     }
 
     @Override
-    public EventPosition received(EventOutbox.Target target, List<TopicCommand.Event> waiting) {
+    public EventPosition received(Backlog.Target target, List<Event> waiting) {
         EventPosition last = topics.local(() -> tables.relayed(target.topic(), source(target)));
         return waiting.stream()
-                .map(TopicCommand.Event::position)
+                .map(Event::position)
                 .takeWhile(position -> !position.isNewTo(last))
                 .reduce(EventPosition.START, (earlier, later) -> later);
     }
 
     @Override
-    public int deliver(EventOutbox.Target target, List<TopicCommand.Event> waiting) {
+    public int deliver(Backlog.Target target, List<Event> waiting) {
         if (target.work() != null) {
             typeCheck.accept(target);
         }
-        List<TopicCommand.Event> events = target.work() == null ? ascending(target, waiting) : waiting;
+        List<Event> events = target.work() == null ? ascending(target, waiting) : waiting;
         while (events.size() > 1 && !topics.fits(relay(target, events))) {
             events = events.subList(0, events.size() / 2);
         }
@@ -88,21 +91,21 @@ final class TopicDestination implements Destination {
     }
 
     /** Raises each log time that an operator has set back. The topic would take its event for a repetition. */
-    private List<TopicCommand.Event> ascending(EventOutbox.Target target, List<TopicCommand.Event> events) {
+    private List<Event> ascending(Backlog.Target target, List<Event> events) {
         EventPosition last = topics.read(() -> tables.relayed(target.topic(), group));
-        List<TopicCommand.Event> raised = new ArrayList<>();
-        for (TopicCommand.Event event : events) {
+        List<Event> raised = new ArrayList<>();
+        for (Event event : events) {
             last = event.position().notBefore(last.millis());
-            raised.add(new TopicCommand.Event(last, event.value()));
+            raised.add(new Event(last, event.value()));
         }
         return raised;
     }
 
-    private TopicCommand.Relay relay(EventOutbox.Target target, List<TopicCommand.Event> events) {
+    private TopicCommand.Relay relay(Backlog.Target target, List<Event> events) {
         return new TopicCommand.Relay(target.topic(), target.type(), source(target), events, space.ceiling());
     }
 
-    private TopicReply sendInPieces(EventOutbox.Target target, TopicCommand.Event event) {
+    private TopicReply sendInPieces(Backlog.Target target, Event event) {
         int size = event.value().size();
         int room = topics.room(piece(target, event, size, size)) - LENGTH_BYTES;
         if (room < 1) {
@@ -120,9 +123,9 @@ final class TopicDestination implements Destination {
         return reply;
     }
 
-    private TopicCommand.Piece piece(EventOutbox.Target target, TopicCommand.Event event, int from, int to) {
+    private TopicCommand.Piece piece(Backlog.Target target, Event event, int from, int to) {
         byte[] all = event.value().array();
-        var part = new TopicCommand.Event(event.position(), Bytes.of(Arrays.copyOfRange(all, from, to)));
+        var part = new Event(event.position(), Bytes.of(Arrays.copyOfRange(all, from, to)));
         return new TopicCommand.Piece(
                 target.topic(), target.type(), source(target), part, from, to == all.length, space.ceiling());
     }

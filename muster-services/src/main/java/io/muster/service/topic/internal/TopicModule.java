@@ -13,6 +13,10 @@ import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.TimerDriver;
+import io.muster.service.internal.backlog.Backlog;
+import io.muster.service.internal.backlog.BacklogHandler;
+import io.muster.service.internal.backlog.BacklogRelay;
+import io.muster.service.internal.backlog.Destination;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockService;
@@ -95,24 +99,24 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
     }
 
     /** Starts to move the events of a group to their topics. A client leaves that to the members. */
-    public void relay(String group, ChangeSource source) {
+    public void relay(String group, BacklogHandler source) {
         if (!running().group.onClient()) {
             relay(running().group.node().group(group), source);
         }
     }
 
-    synchronized void relay(Group group, ChangeSource source) {
+    synchronized void relay(Group group, BacklogHandler source) {
         source.onDrop(topic -> stalls.listWarning(
                 "topic " + topic,
                 ServiceCodes.EVENT_NOT_ENCODABLE + " its change stream has dropped an event that is over 256 KiB or"
                         + " cannot be encoded, in an entry of an earlier version of Muster. The node's log names the entry"));
         Destination topics =
                 new TopicDestination(running().group, tables, running().space, group.name(), this::recordTypes);
-        onStop.add(new EventRelay(running().group.node(), group, source.outbox(), topics, stalls).start());
+        onStop.add(new BacklogRelay(running().group.node(), group, source.backlog(), topics, stalls).start());
     }
 
     /** Checks and records the types of a write's messages, if this node can tell their class. */
-    private void recordTypes(EventOutbox.Target target) {
+    private void recordTypes(Backlog.Target target) {
         List<MessageType<?>> named = types.values().stream()
                 .filter(type -> type.name().equals(target.type()))
                 .toList();

@@ -9,6 +9,7 @@ import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceLogic;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
+import io.muster.service.internal.backlog.Event;
 import io.muster.service.topic.Retention;
 import io.muster.service.topic.internal.TopicReply.Kind;
 import io.muster.service.topic.internal.TopicTables.Party;
@@ -289,7 +290,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
     }
 
     private TopicReply relay(TopicCommand.Relay relay, ApplyContext context) {
-        for (TopicCommand.Event event : relay.events()) {
+        for (Event event : relay.events()) {
             EventPosition last = state.relayed(relay.topic(), relay.source());
             if (isNew(event.position(), last)) {
                 TopicReply reply = append(relay.topic(), List.of(event.value()), relay.totalMax(), false, context);
@@ -316,7 +317,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
             return TopicReply.DONE;
         }
         Party key = new Party(piece.topic(), piece.source());
-        TopicCommand.Event before = state.pieces.find(key);
+        Event before = state.pieces.find(key);
         Bytes known = before != null && before.position().equals(position) ? before.value() : Bytes.EMPTY;
         if (piece.at() < 0 || piece.at() > known.size()) {
             return TopicReply.refused(Kind.NOT_FOUND, "another leader has replaced the earlier pieces of an event");
@@ -324,7 +325,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         Bytes added = piece.part().value();
         byte[] joined = Arrays.copyOf(known.array(), piece.at() + added.size());
         System.arraycopy(added.array(), 0, joined, piece.at(), added.size());
-        TopicCommand.Event event = new TopicCommand.Event(position, Bytes.of(joined));
+        Event event = new Event(position, Bytes.of(joined));
         if (piece.last()) {
             return relay(
                     new TopicCommand.Relay(

@@ -9,6 +9,7 @@ import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
+import io.muster.service.internal.backlog.Event;
 import io.muster.service.topic.Retention;
 import io.muster.service.topic.TopicStatus;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ final class TopicTables {
     final Table<Party, Long> checkpoints = all.table("checkpoints", Party.class, Long.class);
     final Table<Party, EventPosition> sources = all.table("sources", Party.class, EventPosition.class);
     final Table<String, Offsets> jumps = all.table("offsets", String.class, Offsets.class);
-    final Table<Party, TopicCommand.Event> pieces = all.table("pieces", Party.class, TopicCommand.Event.class);
+    final Table<Party, Event> pieces = all.table("pieces", Party.class, Event.class);
 
     /** When each topic last lost retained messages. Only command level 8 writes it, and nothing reads it. */
     final Table<String, Long> cuts = all.table("cuts", String.class, Long.class);

@@ -5,6 +5,7 @@ import io.muster.MusterNode;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.StartReceiver;
+import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.problems.WorkCounts;
@@ -22,7 +23,6 @@ import io.muster.service.queue.internal.QueueConfig;
 import io.muster.service.queue.internal.QueueState;
 import io.muster.service.sharding.internal.ShardModule;
 import io.muster.service.sharding.internal.ShardPart;
-import io.muster.service.topic.internal.ChangeSource;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowSearch;
@@ -130,7 +130,7 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
     }
 
     /** Starts to deliver the jobs and workflows that the writes of a group request. */
-    public void relay(String group, ChangeSource source) {
+    public void relay(String group, BacklogHandler source) {
         started().backlogs().add(group, source, started().receiver());
         catalog.contexts().useWriteBacklogs(started().backlogs());
     }

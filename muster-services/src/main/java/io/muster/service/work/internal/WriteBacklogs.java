@@ -10,8 +10,8 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.PendingStarts;
 import io.muster.service.internal.StartReceiver;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.internal.stalls.Stalls;
-import io.muster.service.topic.internal.ChangeSource;
 import io.muster.service.workflow.internal.RequestedStart;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,7 +28,7 @@ final class WriteBacklogs implements PendingStarts {
 
     private final MusterNode node;
     private final Stalls stalls;
-    private final Map<String, ChangeSource> sources = new ConcurrentSkipListMap<>();
+    private final Map<String, BacklogHandler> sources = new ConcurrentSkipListMap<>();
     private final List<Runnable> onStop = new CopyOnWriteArrayList<>();
 
     WriteBacklogs(MusterNode node, Stalls stalls) {
@@ -37,7 +37,7 @@ final class WriteBacklogs implements PendingStarts {
     }
 
     /** Adds a group. A member also starts its relay. */
-    void add(String group, ChangeSource source, StartReceiver receiver) {
+    void add(String group, BacklogHandler source, StartReceiver receiver) {
         if (!node.config().client()) {
             onStop.add(source.relayStarts(node, node.group(group), receiver, stalls));
             holdsStart(group).serveAsync(node.requests(), execution -> {
@@ -76,7 +76,7 @@ final class WriteBacklogs implements PendingStarts {
 
     @Override
     public boolean mayReplace(String type, String key) {
-        return sources.values().stream().anyMatch(ChangeSource::startsAnyWork);
+        return sources.values().stream().anyMatch(BacklogHandler::startsAnyWork);
     }
 
     @Override

@@ -26,7 +26,7 @@ class OutboxRelayTest {
             Map.of(SOURCE, new ShardState(SOURCE, List.of(PART)), TARGET, new ShardState(TARGET, List.of(PART)));
     private final Map<String, ServiceState<ShardCommand, ShardReply>> handlers = new TreeMap<>();
 
-    private static void relayForASecond(SimNodes sim, OutboxRelay relay) {
+    private static void relayForASecond(SimNodes sim, LetterRelay relay) {
         for (int i = 0; i < 10; i++) {
             relay.step();
             sim.runFor(Duration.ofMillis(100));
@@ -50,7 +50,7 @@ class OutboxRelayTest {
             });
             Stalls stalls = new Stalls();
             stalls.start(sim.node("n1"));
-            OutboxRelay relay = new OutboxRelay(shards, SOURCE, stalls, () -> {});
+            LetterRelay relay = new LetterRelay(shards, SOURCE, stalls, () -> {});
             shards.call(TARGET, new ShardCommand.Hold("backup", 60_000), shards.options());
             shards.call(
                     SOURCE,

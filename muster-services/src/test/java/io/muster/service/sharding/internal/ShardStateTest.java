@@ -104,7 +104,7 @@ class ShardStateTest {
     @Test
     void aLetterInPiecesIsDeliveredOnceWhateverIsRepeated() {
         post(10);
-        ShardOutbox.Letter letter = source.batch(TARGET, 0, 1000).letters().getFirst();
+        Letters.Letter letter = source.batch(TARGET, 0, 1000).letters().getFirst();
         int size = letter.body().size();
         assertEquals(new ShardReply.Stale(), target.apply(piece(letter, 2, size), ENTRY));
         for (int round = 0; round < 2; round++) {
@@ -115,9 +115,9 @@ class ShardStateTest {
         assertEquals(List.of(10L), received());
     }
 
-    private static ShardCommand piece(ShardOutbox.Letter letter, int from, int to) {
+    private static ShardCommand piece(Letters.Letter letter, int from, int to) {
         Bytes body = Bytes.of(Arrays.copyOfRange(letter.body().array(), from, to));
-        List<ShardOutbox.Letter> letters = List.of(new ShardOutbox.Letter(letter.part(), body));
+        List<Letters.Letter> letters = List.of(new Letters.Letter(letter.part(), body));
         return new ShardCommand.RelayPiece(
                 new ShardCommand.Relay(SOURCE, 1, letters, false),
                 from,

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.EventPosition;
+import io.muster.service.internal.backlog.Backlog;
+import io.muster.service.internal.backlog.Event;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -11,14 +13,14 @@ import org.junit.jupiter.api.Test;
 class BacklogBoundTest {
     private static final Bytes MIB = Bytes.of(new byte[1 << 20]);
 
-    private final EventOutbox outbox = new EventOutbox();
+    private final Backlog outbox = new Backlog();
 
     /** Lets a method feed a topic of its own until it is refused, and returns its MiB. */
     private int fill(int method) {
-        EventOutbox.Target target = new EventOutbox.Target("topic " + method, "type", null);
+        Backlog.Target target = new Backlog.Target("topic " + method, "type", null);
         int count = 0;
         while (outbox.fullTargets(method, false) == null) {
-            outbox.add(target, new TopicCommand.Event(new EventPosition(1, ++count, 0, 0), MIB), method, 1);
+            outbox.add(target, new Event(new EventPosition(1, ++count, 0, 0), MIB), method, 1);
         }
         return count;
     }

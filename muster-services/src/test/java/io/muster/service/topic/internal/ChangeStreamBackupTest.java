@@ -10,6 +10,7 @@ import io.muster.Preset;
 import io.muster.WriteOptions;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.topic.TopicMessage;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
@@ -66,13 +67,13 @@ class ChangeStreamBackupTest {
         public void load(InputStream in) {}
     }
 
-    private ChangeSource source() {
-        return new ChangeSource(
+    private BacklogHandler source() {
+        return new BacklogHandler(
                 new SlowHandler(),
-                List.of(new ChangeSource.Feed("events", String.class, MessageType.of(String.class))));
+                List.of(new ChangeFeed("events", String.class, MessageType.of(String.class))));
     }
 
-    private static Services start(String data, ChangeSource source) {
+    private static Services start(String data, BacklogHandler source) {
         return Services.start(
                 MusterNode.builder()
                         .preset(Preset.TESTING)
@@ -87,15 +88,15 @@ class ChangeStreamBackupTest {
         services.node().group(MusterNode.DEFAULT_GROUP).call(new byte[] {(byte) number}, WriteOptions.of(WAIT));
     }
 
-    private static void relayAll(Services services, ChangeSource source) {
+    private static void relayAll(Services services, BacklogHandler source) {
         ((TopicModule) services.topics()).relay(MusterNode.DEFAULT_GROUP, source);
-        Await.until("the outbox is empty", WAIT, () -> source.outbox().bytes() == 0);
+        Await.until("the outbox is empty", WAIT, () -> source.backlog().bytes() == 0);
     }
 
     @Test
     void aBackupHoldsAnEventThatIsRelayedBetweenTheCutAndTheSnapshot() throws Exception {
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
-        ChangeSource source = source();
+        BacklogHandler source = source();
         try (Services services = start("memory:", source)) {
             write(services, 1);
             var written =
@@ -105,11 +106,11 @@ class ChangeStreamBackupTest {
             mayFreeze.complete(true);
             written.get(Timeouts.scale(30), SECONDS);
             Await.until(
-                    "the event is released", WAIT, () -> source.outbox().copy().isEmpty());
+                    "the event is released", WAIT, () -> source.backlog().copy().isEmpty());
         }
 
         DataDirectory.at(directory).restore(new ByteArrayInputStream(backup.toByteArray()));
-        ChangeSource restored = source();
+        BacklogHandler restored = source();
         try (Services services = start(directory.toString(), restored)) {
             write(services, 2);
             relayAll(services, restored);

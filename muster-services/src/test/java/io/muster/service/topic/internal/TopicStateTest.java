@@ -7,6 +7,7 @@ import io.muster.service.LogEntry;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Levels;
+import io.muster.service.internal.backlog.Event;
 import io.muster.service.topic.Retention;
 import io.muster.service.topic.TopicStatus;
 import java.time.Duration;
@@ -31,9 +32,9 @@ class TopicStateTest {
     }
 
     private void relay(long... indexes) {
-        List<TopicCommand.Event> events = LongStream.of(indexes)
+        List<Event> events = LongStream.of(indexes)
                 .mapToObj(index ->
-                        new TopicCommand.Event(new EventPosition(1, index, 0, 0), Bytes.of(new byte[] {(byte) index})))
+                        new Event(new EventPosition(1, index, 0, 0), Bytes.of(new byte[] {(byte) index})))
                 .toList();
         apply(new TopicCommand.Relay(TOPIC, TYPE, "default", events, ROOM));
     }
@@ -105,7 +106,7 @@ class TopicStateTest {
     @Test
     void anEventOfARecoveredGroupArrivesAlthoughItsTimeAndIndexWereSeenBefore() {
         relay(50);
-        var event = new TopicCommand.Event(new EventPosition(0, 3, 0, 1_800_000_000), VALUE);
+        var event = new Event(new EventPosition(0, 3, 0, 1_800_000_000), VALUE);
 
         apply(new TopicCommand.Relay(TOPIC, TYPE, "default", List.of(event, event), ROOM));
 
