@@ -424,7 +424,7 @@
           -Xep:ICCProfileGetInstance:OFF -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF
           -Xep:OutlineNone:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:RxReturnValueIgnored:OFF -Xep:SwigMemoryLeak:OFF
         </errorprone.unused>
-        <!-- The name of an unused variable says why it is unused, as in "catch (IOException notServed)". -->
+        <!-- The name of an unused exception says why it is unused, as in "catch (IOException notServed)". -->
         <errorprone.declined>-Xep:UnnamedVariable:OFF</errorprone.declined>
       </properties>
       <build>

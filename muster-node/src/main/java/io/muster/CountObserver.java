@@ -37,7 +37,7 @@ final class CountObserver implements AutoCloseable {
         if (closed) {
             next.cancel(false);
         }
-        var unused = next.whenComplete((members, failure) -> {
+        var _ = next.whenComplete((_, failure) -> {
             if (closed || failure instanceof NotReadyException) {
                 return;
             }

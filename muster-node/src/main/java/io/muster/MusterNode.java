@@ -347,7 +347,7 @@ public final class MusterNode implements AutoCloseable {
         private final Map<String, String> properties = new TreeMap<>();
         private final Map<String, Object> groups = new LinkedHashMap<>();
         private final Map<String, Supplier<? extends StateMachine<?, ?>>> kinds = new TreeMap<>();
-        private Function<MusterConfig, Map<String, CommandHandler>> serviceGroups = config -> Map.of();
+        private Function<MusterConfig, Map<String, CommandHandler>> serviceGroups = _ -> Map.of();
         private final List<PeerAuthenticator> authenticators = new ArrayList<>();
         private @Nullable PeerDiscovery discovery;
         private long schema;

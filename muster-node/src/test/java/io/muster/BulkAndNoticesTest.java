@@ -189,7 +189,7 @@ class BulkAndNoticesTest {
         try (MusterNode node = builder.start()) {
             try {
                 for (int i = 0; i < 8; i++) {
-                    var unused = node.group("g" + i).submit(new byte[1], OPTIONS);
+                    var _ = node.group("g" + i).submit(new byte[1], OPTIONS);
                     assertEquals("g" + i, blocked.poll(Timeouts.scale(20), SECONDS));
                 }
                 assertEquals(1, node.group("muster-locks").<Integer>write(1, TIMEOUT));

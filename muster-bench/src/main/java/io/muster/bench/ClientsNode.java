@@ -22,7 +22,7 @@ public final class ClientsNode {
         return builder.clusterName("benchmark")
                 .property("muster.role", role)
                 .property("muster.auth.secret", "a secret that only the benchmark uses")
-                .handler(MusterNode.DEFAULT_GROUP, (command, context) -> NOTHING)
+                .handler(MusterNode.DEFAULT_GROUP, (_, _) -> NOTHING)
                 .start();
     }
 

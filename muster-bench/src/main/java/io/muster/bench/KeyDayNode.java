@@ -128,7 +128,7 @@ final class KeyDayNode implements NodeEnvironment {
                     "fill".equals(question)
                             ? new KeyDayNode(args, Long.parseLong(args[1]) * (DAY_SECONDS - WRITTEN_SECONDS)).fill()
                             : new KeyDayNode(args, Long.parseLong(question)).check());
-            var unused = in.readLine();
+            var _ = in.readLine();
         } catch (RuntimeException e) {
             System.out.println("failed: " + e);
         }

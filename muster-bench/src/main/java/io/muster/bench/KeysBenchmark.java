@@ -152,7 +152,7 @@ public final class KeysBenchmark {
         try (var callers = Executors.newVirtualThreadPerTaskExecutor()) {
             Runnable caller = () -> {
                 for (int number = next.getAndIncrement(); number < to; number = next.getAndIncrement()) {
-                    var unused = request.apply(services, number);
+                    var _ = request.apply(services, number);
                 }
             };
             Stream.generate(() -> CompletableFuture.runAsync(caller, callers))
@@ -179,7 +179,7 @@ public final class KeysBenchmark {
                         .handler("default", new Payments()),
                 Service.ENTITIES);
         services.entities()
-                .register(EntityType.<Account>builder("account", Account.class, self -> cents -> cents)
+                .register(EntityType.<Account>builder("account", Account.class, _ -> cents -> cents)
                         .build());
         services.node().awaitLeader(TIMEOUT);
         return services;

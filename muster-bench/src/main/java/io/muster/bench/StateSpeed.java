@@ -64,7 +64,7 @@ public final class StateSpeed {
     }
 
     private static LiveState state(Object instance) {
-        return ObjectState.find(new Codecs(List.of()), instance.getClass(), field -> true, "")
+        return ObjectState.find(new Codecs(List.of()), instance.getClass(), _ -> true, "")
                 .of(instance);
     }
 

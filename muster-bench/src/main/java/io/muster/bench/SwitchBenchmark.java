@@ -124,7 +124,7 @@ public final class SwitchBenchmark {
     }
 
     private static String last(Pattern figure, String log) {
-        return figure.matcher(log).results().map(found -> found.group(1)).reduce("?", (one, next) -> next);
+        return figure.matcher(log).results().map(found -> found.group(1)).reduce("?", (_, next) -> next);
     }
 
     /** The second node makes the switch due, and is not ready before it has ended. */

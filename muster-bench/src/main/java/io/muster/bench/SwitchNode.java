@@ -66,7 +66,7 @@ public final class SwitchNode {
             for (int number = from; number < to; number++) {
                 String owner = "owner-" + number * 2654435761L + "@example.org";
                 if (mutable) {
-                    accounts.computeIfAbsent("account-" + number, key -> new Account()).owner = owner;
+                    accounts.computeIfAbsent("account-" + number, _ -> new Account()).owner = owner;
                 } else {
                     statements.put("account-" + number, new Statement(owner, 0));
                 }
@@ -77,7 +77,7 @@ public final class SwitchNode {
         @Write
         public void deposit(int number) {
             statements.computeIfPresent(
-                    "account-" + number, (key, old) -> new Statement(old.owner, old.balance + amount()));
+                    "account-" + number, (_, old) -> new Statement(old.owner, old.balance + amount()));
         }
 
         long amount() {
@@ -99,7 +99,7 @@ public final class SwitchNode {
     public static class Migrating extends Accounts {
         @Migrate(1)
         void toCents() {
-            statements.replaceAll((key, old) -> new Statement(old.owner.toUpperCase(Locale.ROOT), 100 * old.balance));
+            statements.replaceAll((_, old) -> new Statement(old.owner.toUpperCase(Locale.ROOT), 100 * old.balance));
         }
     }
 

@@ -96,7 +96,7 @@ public final class WorkflowGrowthBenchmark {
         try (Services services = start(directory, 1)) {
             CountDownLatch end = new CountDownLatch(1);
             WorkflowRegistry registry = services.workflowRegistry();
-            Gate gate = registry.activities(Gate.class, end::await, method -> ActivityOptions.DEFAULT);
+            Gate gate = registry.activities(Gate.class, end::await, _ -> ActivityOptions.DEFAULT);
             registry.register(Blocked.class, WorkflowOptions.named("blocked"), () -> new Blocked(gate));
             registry.register(Loop.class, WorkflowOptions.named("loop"), Loop::new);
             for (int i = 0; i < CROWD; i++) {
@@ -189,7 +189,7 @@ public final class WorkflowGrowthBenchmark {
         Printer printer = registry.activities(
                 Printer.class,
                 number -> ("receipt " + number + ";").repeat(7),
-                method -> ActivityOptions.DEFAULT.withPure(true));
+                _ -> ActivityOptions.DEFAULT.withPure(true));
         registry.register(Receipt.class, WorkflowOptions.named("receipt"), () -> new Receipt(printer));
         return services;
     }

@@ -112,7 +112,7 @@ class RollbackSharingTest {
 
         @Restore
         void load(SnapshotIn in) {
-            var unused = in.value("first", Long.class);
+            var _ = in.value("first", Long.class);
         }
     }
 

@@ -301,13 +301,13 @@ class CollaboratorAdviceTest {
 
         public void warningRepeated(@Observes Startup start) {
             for (ScheduledExecutorService timer : timers) {
-                var unused = timer.scheduleAtFixedRate(() -> tracking.reset(), 1, 1, TimeUnit.HOURS);
+                var _ = timer.scheduleAtFixedRate(() -> tracking.reset(), 1, 1, TimeUnit.HOURS);
             }
         }
 
         public void warningOnce(@Observes Startup start) {
             for (ScheduledExecutorService timer : timers) {
-                var unused = timer.schedule(() -> tracking.reset(), 1, TimeUnit.HOURS);
+                var _ = timer.schedule(() -> tracking.reset(), 1, TimeUnit.HOURS);
             }
         }
     }

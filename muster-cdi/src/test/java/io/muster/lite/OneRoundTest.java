@@ -121,7 +121,7 @@ class OneRoundTest {
         try (Container container = Container.with(Map.of("muster.checks.determinism", "warn"), Limits.class)) {
             BeanManager beans = container.get(BeanManager.class);
             DeploymentReader reader = new DeploymentReader(beans, ConfigProvider.getConfig(), new Problems());
-            var unused = reader.read(List.of(beans.createAnnotatedType(Limits.class)), List.of());
+            var _ = reader.read(List.of(beans.createAnnotatedType(Limits.class)), List.of());
             LocalState local = LocalValueCheck.check(reader.model(), beans, new Problems());
             assertFalse(local.seeded().contains(Limits.class));
         }

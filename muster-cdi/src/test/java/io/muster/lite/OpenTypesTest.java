@@ -222,7 +222,7 @@ class OpenTypesTest {
         try (Container container = Container.of(Bag.class)) {
             BeanManager beans = container.get(BeanManager.class);
             DeploymentReader reader = new DeploymentReader(beans, ConfigProvider.getConfig(), new Problems());
-            var unused = reader.read(List.of(beans.createAnnotatedType(Bag.class)), List.of());
+            var _ = reader.read(List.of(beans.createAnnotatedType(Bag.class)), List.of());
             ReadMethod all = (ReadMethod) reader.model().beans().getFirst().method(Bag.class.getMethod("all"));
             assertTrue(
                     new String(all.result().encode(List.of("a")), StandardCharsets.UTF_8).contains("java.lang.String"));

@@ -385,7 +385,7 @@ final class RewindBeans {
 
         @Write
         public void write() {
-            var unused = COUNT.applyAsInt(1);
+            var _ = COUNT.applyAsInt(1);
         }
     }
 

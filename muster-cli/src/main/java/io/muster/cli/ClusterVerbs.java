@@ -61,7 +61,7 @@ class ClusterVerbs extends OfflineVerbs {
                 .stream()
                 .findFirst();
         Optional<WorkCounts> work = latest.map(WorkTrend.Sample::counts)
-                .filter(any ->
+                .filter(_ ->
                         node.services().contains("workflows") || node.services().contains("entities"));
         work.ifPresent(counts -> fields.put("work", counts));
         latest.ifPresent(sample -> fields.put("clients", sample.clients()));

@@ -34,7 +34,7 @@ final class ImportReport {
 
     void add(Map<?, ?> entry, LineOutcome outcome) {
         String source = InputLines.sourceOf(entry);
-        counts.computeIfAbsent(source, unused -> new EnumMap<>(LineOutcome.class))
+        counts.computeIfAbsent(source, _ -> new EnumMap<>(LineOutcome.class))
                 .merge(outcome, 1L, Long::sum);
         boolean element = entry.containsKey("positional");
         boolean byValue = entry.containsKey("occurrence");
@@ -51,7 +51,7 @@ final class ImportReport {
             differingLists.add(element ? source : "");
             return;
         }
-        List<String> shown = examples.computeIfAbsent(outcome, unused -> new ArrayList<>());
+        List<String> shown = examples.computeIfAbsent(outcome, _ -> new ArrayList<>());
         if (shown.size() <= ENTRIES_SHOWN) {
             String key = entry.containsKey("key") ? " " + Json.write(entry.get("key")) : "";
             shown.add(

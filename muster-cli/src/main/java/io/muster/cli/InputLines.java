@@ -79,7 +79,7 @@ final class InputLines implements Closeable {
 
     /** Reads all entries for an import. */
     static InputLines ofImport(CommonOptions cli, Path file) throws IOException {
-        return read(cli, file, new InputLines(entry -> true, true, null));
+        return read(cli, file, new InputLines(_ -> true, true, null));
     }
 
     /** Reads the entries of one collection for an import. */

@@ -114,7 +114,7 @@ public final class MusterCli extends ClusterVerbs {
                     .setCaseInsensitiveEnumValuesAllowed(true)
                     .setOverwrittenOptionsAllowed(true)
                     .registerConverter(Duration.class, MusterConfig::duration)
-                    .setExecutionExceptionHandler((failure, command, parsed) -> cli.fail(failure))
+                    .setExecutionExceptionHandler((failure, _, _) -> cli.fail(failure))
                     .execute(args);
         } finally {
             cli.disconnect();
@@ -147,7 +147,7 @@ public final class MusterCli extends ClusterVerbs {
                     case ManagementException e when e.status() == 401 || e.status() == 403 -> DENIED;
                     case ManagementException e when e.status() == 400 -> USAGE;
                     case BackupException e when e.reason() == BackupException.Reason.DAMAGED -> UNHEALTHY;
-                    case IllegalArgumentException e -> USAGE;
+                    case IllegalArgumentException _ -> USAGE;
                     default -> FAILED;
                 };
         // No token helps if a property has turned the feature off.

@@ -34,7 +34,7 @@ final class RepeatedEntries {
             return;
         }
         Map<String, Seen> first = new HashMap<>();
-        lines.forEach(share -> {}, (number, body) -> ImportVerb.entriesOf(body).forEach((line, entry) -> {
+        lines.forEach(_ -> {}, (_, body) -> ImportVerb.entriesOf(body).forEach((line, entry) -> {
             // The position of a lost element only says where to insert it.
             if (entry instanceof Map<?, ?> given
                     && !given.containsKey("occurrence")

@@ -38,7 +38,7 @@ class HistorySearchTest {
     @Test
     void aKeyMatchesWholeValuesAndARepeatIsMarkedAcrossPages() {
         try (TestCluster cluster = new TestCluster(directory, "n1")) {
-            var unused = DataVerbsTest.start(cluster);
+            var _ = DataVerbsTest.start(cluster);
             call(cluster, "acct-42", 7, "first");
             call(cluster, "acct-4298", 77, "other");
             call(cluster, "acct-42", 7, "first");

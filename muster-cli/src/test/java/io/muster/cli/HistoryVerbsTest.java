@@ -141,7 +141,7 @@ class HistoryVerbsTest {
     @Test
     void aWriteIsRestoredWholeOrNotAtAll() throws IOException {
         try (TestCluster cluster = new TestCluster(directory, "n1")) {
-            var unused = DataVerbsTest.start(cluster);
+            var _ = DataVerbsTest.start(cluster);
             Map<String, String> map = cluster.on("n1").services.collections().map("seats", String.class, String.class);
             map.putAll(Map.of("a", "ann", "b", "bo"));
             map.putAll(Map.of("a", "wrong", "b", "wrong", "c", "new"));

@@ -60,7 +60,7 @@ class ImportVerbTest {
 
     private void startIn(String name) {
         cluster = new TestCluster(directory.resolve(name), "n1");
-        var unused = DataVerbsTest.start(cluster);
+        var _ = DataVerbsTest.start(cluster);
         collections = cluster.on("n1").services.collections();
     }
 

@@ -105,7 +105,7 @@ class OldExportsTest {
     void theExportsOfPartsAreImported(String release, @TempDir Path directory) {
         Path files = FILES.resolve(release);
         try (TestCluster cluster = new TestCluster(directory, "n1")) {
-            var unused = start(cluster);
+            var _ = start(cluster);
             Map<String, Login> logins = logins(cluster);
             Entities<Cart> carts = carts(cluster);
             for (String name : List.of("logins", "list", "cart")) {

@@ -136,7 +136,7 @@ class RoleMarkerTest {
                         .build());
         notes.get("n").keep(MARKER);
         notes.ref("n").tell(note -> note.keep(MARKER + "!"));
-        var unused = new Shop(services);
+        var _ = new Shop(services);
         services.workflows().start(Shop.Checkout.class, "done", new Shop.Cart(MARKER, BigDecimal.ONE, SENSITIVE));
         services.workflowRegistry().register(Leak.class, WorkflowOptions.named("leak"), Leak::new);
         WorkflowHandle<String> leak = services.workflows().start(Leak.class, "parked", MARKER);

@@ -51,7 +51,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     int port(String name) {
-        return ports.computeIfAbsent(name, unused -> FreePort.lease()).number();
+        return ports.computeIfAbsent(name, _ -> FreePort.lease()).number();
     }
 
     String url(String id) {

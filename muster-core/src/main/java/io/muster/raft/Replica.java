@@ -206,7 +206,7 @@ public final class Replica {
                 answerRead(reply);
                 yield roleState;
             }
-            case Message.Vote vote -> roleState;
+            case Message.Vote _ -> roleState;
         };
     }
 
@@ -252,16 +252,16 @@ public final class Replica {
                         state.termSequence());
             case Message.ReadIndexReply reply ->
                 state.effects.add(new Effect.RefuseRead(reply.read(), new Refusal.NotLeader(state.leader)));
-            case Message.AppendReply reply -> {}
-            case Message.HeartbeatReply reply -> {}
-            case Message.VoteReply reply -> {}
+            case Message.AppendReply _ -> {}
+            case Message.HeartbeatReply _ -> {}
+            case Message.VoteReply _ -> {}
             case Message.SnapshotOffer offer ->
                 state.effects.sendWhenDurable(
                         new Message.AppendReply(
                                 group, self, offer.from(), state.term(), offer.request(), false, 0, EntryId.ZERO),
                         state.termSequence());
-            case Message.TimeoutNow late -> {}
-            case Message.Vote vote -> {}
+            case Message.TimeoutNow _ -> {}
+            case Message.Vote _ -> {}
         }
     }
 

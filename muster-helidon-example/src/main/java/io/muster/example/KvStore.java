@@ -60,7 +60,7 @@ public class KvStore {
     }
 
     private long change(String key, @Nullable String value) {
-        var after = values.merge(key, new Versioned(value, 1), (old, one) -> new Versioned(value, old.version() + 1));
+        var after = values.merge(key, new Versioned(value, 1), (old, _) -> new Versioned(value, old.version() + 1));
         return after.version();
     }
 }

@@ -142,6 +142,6 @@ public class LockResource {
     /** No client can release a lock once HTTP has stopped, and the node would wait for it. */
     void releaseAll(
             @Observes(notifyObserver = Reception.IF_EXISTS) @BeforeDestroyed(ApplicationScoped.class) Object event) {
-        holds.forEach((key, entry) -> host.start("example-hold", () -> release(key)));
+        holds.forEach((key, _) -> host.start("example-hold", () -> release(key)));
     }
 }

@@ -117,7 +117,7 @@ public class Sink {
         return known.client()
                 .sendAsync(request, HttpResponse.BodyHandlers.discarding())
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((response, failure) -> response == null ? NO_ANSWER : response.statusCode())
+                .handle((response, _) -> response == null ? NO_ANSWER : response.statusCode())
                 .join();
     }
 }

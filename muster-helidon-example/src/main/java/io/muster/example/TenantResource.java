@@ -66,7 +66,7 @@ public class TenantResource {
                 .mapToObj(number -> new TenantJobs.Item(tenant, number))
                 .toList();
         List<Enqueued> outcomes = Rest.checked(() -> jobs.of(TenantJobs::syncItem)
-                .enqueueAll(items, item -> tenant + "/" + item.number(), item -> optionsOf(tenant)));
+                .enqueueAll(items, item -> tenant + "/" + item.number(), _ -> optionsOf(tenant)));
         return Rest.json(
                 202,
                 "created",

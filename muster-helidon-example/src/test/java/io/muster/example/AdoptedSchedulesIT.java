@@ -62,7 +62,7 @@ class AdoptedSchedulesIT {
     @ApplicationScoped
     public static class Timer {
         void start(@Observes @Initialized(ApplicationScoped.class) Object event, Legacy legacy) {
-            var unused = Executors.newSingleThreadScheduledExecutor(
+            var _ = Executors.newSingleThreadScheduledExecutor(
                             Thread.ofVirtual().factory())
                     .scheduleAtFixedRate(
                             () -> {

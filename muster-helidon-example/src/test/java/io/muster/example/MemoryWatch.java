@@ -26,7 +26,7 @@ final class MemoryWatch implements AutoCloseable {
                             child.info().commandLine().orElse("").contains("-Dserver.port=" + node.httpPort() + " "))
                     .findFirst()
                     .orElseThrow();
-            var unused = timer.scheduleWithFixedDelay(() -> sample(node.id(), process), 0, 100, TimeUnit.MILLISECONDS);
+            var _ = timer.scheduleWithFixedDelay(() -> sample(node.id(), process), 0, 100, TimeUnit.MILLISECONDS);
         }
     }
 

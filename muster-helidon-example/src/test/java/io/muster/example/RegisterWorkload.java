@@ -75,7 +75,7 @@ final class RegisterWorkload implements Workload {
             for (int number = 0; number < next.get(); number += CALLS_PER_REGISTER) {
                 String register = "r" + number / CALLS_PER_REGISTER;
                 Recorder.Call call = recorder.call(-1, "get", register);
-                Answer unused = Workloads.scan(call, node, "/kv/" + register, null);
+                Answer _ = Workloads.scan(call, node, "/kv/" + register, null);
             }
         }
         Workloads.demandLinearizable(Models.keyValue(), recorder);

@@ -60,7 +60,7 @@ public final class ReplicatedState {
     private final ApplyLimits limits;
     private final ReleaseTracker releases;
     private final OpenVoids voids = new OpenVoids();
-    private LongFunction<@Nullable VoidDecision> decisions = index -> null;
+    private LongFunction<@Nullable VoidDecision> decisions = _ -> null;
     private final CommandRunner runner;
     Sessions sessions;
     volatile IdempotencyKeys keys;
@@ -137,7 +137,7 @@ public final class ReplicatedState {
         reader.optionalSection("release", releases::read);
         reader.optionalSection("voids", voids::read);
         reader.optionalSection("secret", in -> secret = GroupSecret.read(in));
-        reader.optionalSection("events", nothing -> keepsEvents = true);
+        reader.optionalSection("events", _ -> keepsEvents = true);
         reader.section("log", log -> {
             String found = log.string();
             if (!found.equals(group)) {
@@ -315,7 +315,7 @@ public final class ReplicatedState {
             }
             frozenSecret.write(out);
             if (events) {
-                out.section("events", nothing -> {});
+                out.section("events", _ -> {});
             }
             out.section("log", section -> {
                 section.string(group);
@@ -332,7 +332,7 @@ public final class ReplicatedState {
             }
             out.section("keys", frozenKeys);
             if (bulk) {
-                out.section("bulk", nothing -> {});
+                out.section("bulk", _ -> {});
             }
             out.handler(ofHandler);
         };

@@ -77,7 +77,7 @@ final class StateFormat {
 
         /** Writes the application's state as the last section of the snapshot, and flushes the stream. */
         void handler(StateWriter content) throws IOException {
-            section("handler", head -> {});
+            section("handler", _ -> {});
             OutputStream chunks = new BufferedOutputStream(new ChunksOut(out), CHUNK);
             try {
                 content.write(chunks);
@@ -127,7 +127,7 @@ final class StateFormat {
             section(name, content.andThen(rest -> next = rest.string()));
             boolean marked = marker.equals(next);
             if (marked) {
-                section(marker, nothing -> {});
+                section(marker, _ -> {});
             }
             return marked;
         }

@@ -73,7 +73,7 @@ public record WriteLookup(Host host, Group group, @Nullable Requests requests, R
      * @throws CommandTimeoutException if the leader has not answered
      */
     public static Optional<CommandResult> awaitResult(Host host, CompletableFuture<Optional<CommandResult>> future) {
-        return await(host, future.thenApply(Optional::of).exceptionally(failure -> Optional.empty()), Optional.empty())
+        return await(host, future.thenApply(Optional::of).exceptionally(_ -> Optional.empty()), Optional.empty())
                 .orElseThrow(WriteLookup::unanswered);
     }
 
@@ -93,11 +93,11 @@ public record WriteLookup(Host host, Group group, @Nullable Requests requests, R
         }
         CompletableFuture<Long> applied =
                 group.isLocal() ? group.whenApplied(index, localWait) : CompletableFuture.completedFuture(0L);
-        return applied.handle((done, failure) -> local.at(index))
+        return applied.handle((_, _) -> local.at(index))
                 .thenCompose(found -> found.size() == 0
                         ? ask(FAILURES, out -> out.integer(index)).thenApply(RecentFailures.OfEntry::decode)
                         : CompletableFuture.completedFuture(found))
-                .exceptionally(failure -> RecentFailures.OfEntry.none());
+                .exceptionally(_ -> RecentFailures.OfEntry.none());
     }
 
     /**

@@ -75,7 +75,7 @@ final class AuthenticatorChain {
                 .map(each -> call(each, "", () -> supply(each.code(), nodeId))
                         .thenAccept(tickets -> supplied.put(each, tickets)))
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(calls).handle((done, failure) -> combine(nodeId));
+        return CompletableFuture.allOf(calls).handle((_, _) -> combine(nodeId));
     }
 
     private static Map<String, Payload> supply(PeerAuthenticator code, String nodeId) throws Exception {
@@ -103,7 +103,7 @@ final class AuthenticatorChain {
     }
 
     private <T> CompletableFuture<T> call(Guarded authenticator, String subject, Callable<T> code) {
-        return authenticator.calls().call(subject, code).whenComplete((value, failure) -> {
+        return authenticator.calls().call(subject, code).whenComplete((_, failure) -> {
             if (failure != null) {
                 report(authenticator, failure);
             }

@@ -60,7 +60,7 @@ record JwtKey(Key key, @Nullable Object id, List<JwtAlgorithm> algorithms) {
                     + " or a secret of 32 bytes or more");
         }
         if (algorithms.contains(JwtAlgorithm.ES256K)) {
-            var unused = JwtAlgorithm.secp256k1();
+            var _ = JwtAlgorithm.secp256k1();
         }
         return new JwtKey(key, id, algorithms);
     }

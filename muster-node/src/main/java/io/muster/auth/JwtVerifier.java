@@ -114,7 +114,7 @@ public final class JwtVerifier {
         } catch (GeneralSecurityException e) {
             throw new JwtException("the token cannot be verified (" + e + "): check " + key);
         }
-        claims.replaceAll((name, values) -> List.copyOf(values));
+        claims.replaceAll((_, values) -> List.copyOf(values));
         return Collections.unmodifiableMap(claims);
     }
 
@@ -160,7 +160,7 @@ public final class JwtVerifier {
             case Map<?, ?> map -> map.forEach((inner, each) -> flatten(name + '.' + inner, each, claims));
             case List<?> list when list.isEmpty() -> claims.putIfAbsent(name, new ArrayList<>());
             case List<?> list -> list.forEach(each -> flatten(name, each, claims));
-            default -> claims.computeIfAbsent(name, unused -> new ArrayList<>()).add(value.toString());
+            default -> claims.computeIfAbsent(name, _ -> new ArrayList<>()).add(value.toString());
         }
     }
 

@@ -93,7 +93,7 @@ public final class PeerAuthentication {
     }
 
     private static void awaitBriefly(CompletableFuture<?> future) {
-        future.handle((value, failure) -> true)
+        future.handle((_, _) -> true)
                 .completeOnTimeout(false, 1, TimeUnit.SECONDS)
                 .join();
     }

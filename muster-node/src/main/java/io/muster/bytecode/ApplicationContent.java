@@ -90,7 +90,7 @@ public final class ApplicationContent {
     /** Returns the content of a state machine's application, with the files that its commands name. */
     public static ApplicationContent ofMachine(Class<?> machine) {
         ApplicationContent content = of(List.of(machine));
-        WriteInputs inputs = new WriteInputs(new OwnClasses(content, field -> false), List.of());
+        WriteInputs inputs = new WriteInputs(new OwnClasses(content, _ -> false), List.of());
         Stream.of(machine.getMethods())
                 .filter(method -> method.getName().startsWith("apply"))
                 .sorted(Comparator.comparing(Method::toString))

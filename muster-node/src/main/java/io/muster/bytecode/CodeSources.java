@@ -30,7 +30,7 @@ public final class CodeSources {
         if (type.getClassLoader() == null) {
             return 0;
         }
-        Map<String, Long> ofLoader = KNOWN.computeIfAbsent(type.getClassLoader(), any -> new ConcurrentHashMap<>());
+        Map<String, Long> ofLoader = KNOWN.computeIfAbsent(type.getClassLoader(), _ -> new ConcurrentHashMap<>());
         String location = ClassPath.codeSource(type);
         Long known = ofLoader.get(location);
         if (known != null) {

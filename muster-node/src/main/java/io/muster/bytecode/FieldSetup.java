@@ -88,7 +88,7 @@ final class FieldSetup {
                     && (stores || (loads && CONTAINER.matcher(use.descriptor()).matches()))) {
                 AnnotatedElement source = stores && plain ? source(initializer, code.get(i - 1)) : initializer;
                 Declarations.field(use, type)
-                        .ifPresent(field -> sources.computeIfAbsent(field, any -> new LinkedHashSet<>())
+                        .ifPresent(field -> sources.computeIfAbsent(field, _ -> new LinkedHashSet<>())
                                 .add(source));
             }
         }

@@ -37,7 +37,7 @@ record FormerClass(int length, int tail, List<String> named) {
                         Integer.parseUnsignedInt(words[3], 16),
                         Stream.of(words).skip(4).map(PREFIX::concat).toList());
                 for (String version : words[1].split(",", -1)) {
-                    versions.computeIfAbsent(version, any -> new HashMap<>()).put(PREFIX + words[0], type);
+                    versions.computeIfAbsent(version, _ -> new HashMap<>()).put(PREFIX + words[0], type);
                 }
             });
         } catch (IOException e) {

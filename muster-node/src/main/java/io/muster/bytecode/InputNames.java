@@ -232,7 +232,7 @@ public final class InputNames {
         if (point instanceof Field field) {
             Class<?> owner = field.getDeclaringClass();
             name.filter(String::isEmpty)
-                    .ifPresent(none -> add.accept(owner.getCanonicalName() + "." + field.getName()));
+                    .ifPresent(_ -> add.accept(owner.getCanonicalName() + "." + field.getName()));
             prefix(owner, "ConfigProperties")
                     .ifPresent(prefix -> add.accept(
                             prefix + name.filter(text -> !text.isEmpty()).orElse(field.getName())));

@@ -70,8 +70,8 @@ final class LoaderScan {
     static LoaderScan of(ClassLoader loader, List<Class<?>> roots) {
         Set<String> sources = roots.stream().map(LoaderScan::source).collect(Collectors.toCollection(TreeSet::new));
         synchronized (KNOWN) {
-            return KNOWN.computeIfAbsent(loader, any -> new HashMap<>())
-                    .computeIfAbsent(sources, any -> new LoaderScan(loader, roots, sources));
+            return KNOWN.computeIfAbsent(loader, _ -> new HashMap<>())
+                    .computeIfAbsent(sources, _ -> new LoaderScan(loader, roots, sources));
         }
     }
 

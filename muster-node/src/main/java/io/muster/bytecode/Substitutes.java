@@ -27,7 +27,7 @@ final class Substitutes {
     /** Returns the names of the substitutes that begin with a prefix. The loader of {@code user} loads the classes. */
     static List<String> of(Class<?> type, Listing listing, String prefix, Class<?> user) {
         synchronized (KNOWN) {
-            return KNOWN.computeIfAbsent(user.getClassLoader(), any -> new HashMap<>())
+            return KNOWN.computeIfAbsent(user.getClassLoader(), _ -> new HashMap<>())
                     .computeIfAbsent(new Scope(listing, prefix), scope -> index(scope, user))
                     .getOrDefault(type.getName(), List.of());
         }
@@ -40,7 +40,7 @@ final class Substitutes {
                 .filter(name -> name.startsWith(scope.prefix))
                 .flatMap(name -> Classes.load(name, user).stream())
                 .forEach(type -> replacedBy(type)
-                        .forEach(key -> index.computeIfAbsent(key.getName(), any -> new ArrayList<>())
+                        .forEach(key -> index.computeIfAbsent(key.getName(), _ -> new ArrayList<>())
                                 .add(type.getName())));
         return index;
     }

@@ -66,7 +66,7 @@ public final class WorkStarts {
                 inputs.beans().stream().filter(inputs::isOfApplication).toList();
         for (Class<?> bean : beans) {
             Declarations.hierarchy(bean).forEach(supertype -> receivers
-                    .computeIfAbsent(supertype, any -> new ArrayList<>())
+                    .computeIfAbsent(supertype, _ -> new ArrayList<>())
                     .add(bean));
             tolerate(() -> classes.normalized(bean).methods().values().forEach(part -> node(bean, part)));
         }
@@ -86,7 +86,7 @@ public final class WorkStarts {
     }
 
     private Node node(Class<?> type, Part part) {
-        return nodes.computeIfAbsent(part, absent -> {
+        return nodes.computeIfAbsent(part, _ -> {
             Node node = new Node(type, part);
             unread.add(node);
             return node;

@@ -132,7 +132,7 @@ public final class WriteInputs {
     boolean isOfApplication(Class<?> type) {
         return application.computeIfAbsent(
                 type,
-                any -> classes.contains(type)
+                _ -> classes.contains(type)
                         || (rootPackages.contains(Classes.rootPackage(type.getPackageName()))
                                 && !PLATFORM.matcher(type.getName()).matches()));
     }
@@ -170,7 +170,7 @@ public final class WriteInputs {
 
     private void visitType(Class<?> type) {
         for (Class<?> supertype : Declarations.hierarchy(type)) {
-            receivers.computeIfAbsent(supertype, any -> new ArrayList<>()).add(type);
+            receivers.computeIfAbsent(supertype, _ -> new ArrayList<>()).add(type);
             calls.getOrDefault(supertype, Set.of()).forEach(signature -> addMethod(type, signature));
         }
         if (type.isAnnotation()) {
@@ -254,7 +254,7 @@ public final class WriteInputs {
         // The methods of Object would reach every bean. Those of other classes are added with their class.
         if (owner != Object.class
                 && !call.name().equals("<init>")
-                && calls.computeIfAbsent(owner, any -> new LinkedHashSet<>()).add(call.method())) {
+                && calls.computeIfAbsent(owner, _ -> new LinkedHashSet<>()).add(call.method())) {
             names.addMapped(owner, call.name());
             receivers.getOrDefault(owner, List.of()).forEach(type -> addMethod(type, call.method()));
         }

@@ -138,7 +138,7 @@ public record CallerFailures(FailureCodec codec, Class<?> owner, boolean applied
                 try {
                     return made.initCause(cause);
                 } catch (IllegalStateException preset) {
-                    return FailureCopy.of(made, (field, value) -> value).initCause(cause);
+                    return FailureCopy.of(made, (_, value) -> value).initCause(cause);
                 }
             }
         } catch (ReflectiveOperationException | RuntimeException e) {

@@ -19,7 +19,7 @@ public final class CopyBudget {
 
     private final long bytesMax;
     private final long stateBytesMin;
-    private LongPredicate room = bytes -> true;
+    private LongPredicate room = _ -> true;
     private long used;
 
     /** Creates a budget that copies no state below 1 MiB, which is encoded in a few milliseconds. */

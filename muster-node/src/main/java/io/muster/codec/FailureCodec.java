@@ -253,7 +253,7 @@ public final class FailureCodec {
     @Nullable
     FailureCodec ofClass(Class<?> type) {
         return ofClasses
-                .computeIfAbsent(type, any -> {
+                .computeIfAbsent(type, _ -> {
                     try {
                         return Optional.of(build(new Codecs(), List.of(type), type.getSimpleName(), true));
                     } catch (RuntimeException | LinkageError | StackOverflowError e) {

@@ -43,7 +43,7 @@ public final class FailureCopy {
      */
     static @Nullable Throwable withMessage(Throwable original, @Nullable String message) {
         try {
-            return withFields(original, message, (field, value) -> value);
+            return withFields(original, message, (_, value) -> value);
         } catch (ReflectiveOperationException | RuntimeException e) {
             return null;
         }

@@ -61,7 +61,7 @@ public final class RecentFailures {
 
         private OfEntry(Collection<Thrown> all) {
             all.forEach(each -> byOutcome
-                    .computeIfAbsent(each.outcome, any -> new ArrayDeque<>())
+                    .computeIfAbsent(each.outcome, _ -> new ArrayDeque<>())
                     .add(each));
         }
 
@@ -103,7 +103,7 @@ public final class RecentFailures {
         }
         if (details != null && weight <= WEIGHT_MAX) {
             Thrown thrown = new Thrown(Arrays.hashCode(outcome), details, copy);
-            byIndex.computeIfAbsent(index, any -> new ArrayList<>(1)).add(thrown);
+            byIndex.computeIfAbsent(index, _ -> new ArrayList<>(1)).add(thrown);
             weight += thrown.weight;
         }
     }

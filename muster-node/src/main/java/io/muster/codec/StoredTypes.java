@@ -247,7 +247,7 @@ public final class StoredTypes {
                     yield add(StoredType.Kind.MAP, map.declared().getSimpleName(), key, map.inner());
                 }
                 case Scalar<?> scalar -> add(StoredType.Kind.SCALAR, Scalars.nameOf(scalar));
-                case JsonLikeShape any -> add(StoredType.Kind.JSON, "Object");
+                case JsonLikeShape _ -> add(StoredType.Kind.JSON, "Object");
                 case JsonShape json -> {
                     derived.addAll(json.members().derivedProperties());
                     yield add(StoredType.Kind.JSON, "JSON");

@@ -67,7 +67,7 @@ final class ConfigLists {
             String last = path.substring(path.lastIndexOf('.') + 1);
             String field = key.equals(ClusterKeys.PEERS) && PEER_FIELDS.contains(last) ? last : "";
             String id = path.substring(0, Math.max(0, path.length() - (field.isEmpty() ? 0 : field.length() + 1)));
-            Map<String, String> entry = entries.computeIfAbsent(index + " " + id, absent -> new TreeMap<>());
+            Map<String, String> entry = entries.computeIfAbsent(index + " " + id, _ -> new TreeMap<>());
             entry.put(field, PlainText.of(value));
             if (!id.isEmpty()) {
                 entry.putIfAbsent("id", id);

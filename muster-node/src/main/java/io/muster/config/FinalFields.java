@@ -23,7 +23,7 @@ public final class FinalFields {
         try {
             Field field = probe.getDeclaredField("value");
             field.setAccessible(true);
-            var unusedSetter = caller.unreflectSetter(field);
+            var _ = caller.unreflectSetter(field);
         } catch (NoSuchFieldException e) {
             throw new IllegalStateException(e);
         } catch (IllegalAccessException refused) {

@@ -128,7 +128,7 @@ public final class KeyDeclarations {
          * {@code accessor} on the record, so the key and the record cannot disagree.
          */
         <U> Builder<U> component(Function<MusterConfig, U> accessor) {
-            return new Builder<>(definition, true, (config, key) -> accessor.apply(config));
+            return new Builder<>(definition, true, (config, _) -> accessor.apply(config));
         }
 
         /**

@@ -66,7 +66,7 @@ public final class GuardedCalls {
             return CompletableFuture.failedFuture(e);
         }
         return result.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .whenComplete((value, failure) -> task.cancel(true));
+                .whenComplete((_, _) -> task.cancel(true));
     }
 
     private <T> void run(String subject, FutureTask<T> task, CompletableFuture<T> result) {
@@ -83,7 +83,7 @@ public final class GuardedCalls {
     }
 
     private void release(String subject) {
-        running.computeIfPresent(subject, (unused, count) -> count == 1 ? null : count - 1);
+        running.computeIfPresent(subject, (_, count) -> count == 1 ? null : count - 1);
     }
 
     /** Returns a one-line description of the exception or timeout with which a call to application code failed. */

@@ -151,9 +151,9 @@ public final class FileDevice implements LogDevice {
     private static UncheckedIOException refused(Path path, String where, IOException e) {
         String reason =
                 switch (e) {
-                    case AccessDeniedException denied -> "access denied";
-                    case NoSuchFileException missing -> "no such file";
-                    case FileAlreadyExistsException there -> "it already exists";
+                    case AccessDeniedException _ -> "access denied";
+                    case NoSuchFileException _ -> "no such file";
+                    case FileAlreadyExistsException _ -> "it already exists";
                     case FileSystemException other when other.getReason() != null -> other.getReason();
                     default -> String.valueOf(e.getMessage());
                 };
@@ -334,7 +334,7 @@ public final class FileDevice implements LogDevice {
         try {
             watch.forget(path(from));
             watch.forget(path(to));
-            var unused = FileRetries.run(
+            var _ = FileRetries.run(
                     directory,
                     retryTimeout,
                     () -> Files.move(
@@ -352,7 +352,7 @@ public final class FileDevice implements LogDevice {
     public void delete(String name) {
         try {
             watch.forget(path(name));
-            var unused = FileRetries.run(directory, retryTimeout, () -> {
+            var _ = FileRetries.run(directory, retryTimeout, () -> {
                 Files.delete(checked(name));
                 return true;
             });

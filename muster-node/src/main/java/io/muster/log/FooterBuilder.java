@@ -76,7 +76,7 @@ final class FooterBuilder {
     }
 
     private void entry(int group, long index, long term, long place) {
-        Open last = open.computeIfAbsent(group, any -> new Open());
+        Open last = open.computeIfAbsent(group, _ -> new Open());
         long offset = GroupIndex.fileOffset(place);
         boolean follows = last.next == index;
         boolean point = !follows || GroupIndex.needsPosition(index - last.pointIndex, offset - last.pointOffset);

@@ -144,7 +144,7 @@ final class Groups {
     Group open(int id) {
         Group found = last;
         if (found == null || id != lastId) { // Consecutive writes of a batch mostly belong to one group.
-            found = groups.computeIfAbsent(id, any -> new Group(new GroupState()));
+            found = groups.computeIfAbsent(id, _ -> new Group(new GroupState()));
             last = found;
             lastId = id;
         }

@@ -99,7 +99,7 @@ public final class LogCheck {
      * @throws LogFailedException if a file is not a segment, or a newer version wrote it
      */
     public static void dump(LogDevice device, Consumer<? super Entry> each) {
-        dumpPayloads(device, (entry, payload) -> each.accept(entry));
+        dumpPayloads(device, (entry, _) -> each.accept(entry));
     }
 
     /** Like {@link #dump}, but also passes each record's payload, which is valid only during the callback. */

@@ -74,7 +74,7 @@ public final class MemoryLog implements LogStore {
         usable = false;
         long entries = 0;
         for (Write write : writes) {
-            Group group = groups.computeIfAbsent(write.group(), id -> new Group());
+            Group group = groups.computeIfAbsent(write.group(), _ -> new Group());
             switch (write) {
                 case Write.Append append -> {
                     append.entries().forEach(group::append);

@@ -22,7 +22,7 @@ final class SegmentBuilder {
 
     /** Creates the first segment of a new log, and returns a writer that appends to it. */
     BatchWriter first(List<ByteBuffer> checkpoint) {
-        return make(SegmentLink.first(header.segmentSeq()), checkpoint, 1L + checkpoint.size(), writer -> {});
+        return make(SegmentLink.first(header.segmentSeq()), checkpoint, 1L + checkpoint.size(), _ -> {});
     }
 
     /**

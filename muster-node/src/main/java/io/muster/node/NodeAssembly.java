@@ -246,7 +246,7 @@ public final class NodeAssembly {
         NodeStorage.Origin origin = NodeStorage.Origin.bootstrapping(
                 restored.voters(), config.node().clusterName());
         try {
-            return form(origin.beside(establishedGroups(found)), node -> {});
+            return form(origin.beside(establishedGroups(found)), _ -> {});
         } catch (StorageException damage) {
             OfflineDataDirectory data = repairable(damage);
             if (data == null || !cluster.known()) {
@@ -277,7 +277,7 @@ public final class NodeAssembly {
                             + " are created at run time. Register no kinds of groups on it, or run"
                             + " this node as a learner"));
         }
-        return form(NodeStorage.Origin.joining(ClusterId.UNKNOWN), node -> {});
+        return form(NodeStorage.Origin.joining(ClusterId.UNKNOWN), _ -> {});
     }
 
     /**

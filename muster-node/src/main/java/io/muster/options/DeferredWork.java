@@ -36,7 +36,7 @@ public final class DeferredWork {
             atEnd.run();
             return result;
         }
-        stage.whenComplete((value, failure) -> atEnd.run());
+        stage.whenComplete((_, _) -> atEnd.run());
         // The caller may expect the future's own class, unless that belongs to Muster or to the JDK.
         if (result instanceof ScopedStage || result.getClass().getClassLoader() == null) {
             return ScopedStage.copy(outer, stage.toCompletableFuture());
@@ -62,7 +62,7 @@ public final class DeferredWork {
             Function<Object, Object> deferred = context -> invoke(ofStage, factory, (Supplier<Object>) () -> {
                 OptionScope own = subscribed.getAndSet(true) ? atReturn.copy() : scope;
                 var running = (CompletableFuture<?>) OptionScope.call(own, () -> invoke(subscribe, work, context));
-                running.whenComplete((value, failure) -> atEnd.run());
+                running.whenComplete((_, _) -> atEnd.run());
                 return ScopedStage.copy(OptionScope.current(), running);
             });
             return invoke(from.getReturnType().getMethod("context", Function.class), factory, deferred);

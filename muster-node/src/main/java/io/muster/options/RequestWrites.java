@@ -84,7 +84,7 @@ public final class RequestWrites {
         KeyClaim claim = OptionScope.claimOf(scope);
         RequestWrites request = claim != null && claim.request() != null ? claim.request() : current();
         if (request == null) {
-            return outcome -> {};
+            return _ -> {};
         }
         return (claim != null && claim.key() != null ? request.keyed : request.keyless).new Write();
     }

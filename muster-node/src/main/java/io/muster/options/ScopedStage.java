@@ -29,7 +29,7 @@ public final class ScopedStage<T> extends CompletableFuture<T> {
         CompletableFuture<T> copy = incomplete(scope);
         source.whenComplete((value, failure) -> OptionScope.call(
                 scope, () -> failure == null ? copy.complete(value) : copy.completeExceptionally(failure)));
-        copy.whenComplete((value, failure) -> {
+        copy.whenComplete((_, _) -> {
             if (copy.isCancelled()) {
                 source.cancel(false);
             }

@@ -57,7 +57,7 @@ public final class FileRetries {
 
     /** Deletes a file if it exists, and waits for a short time while another program has it open. */
     public static void delete(Path file) throws IOException {
-        var unused = run(file, Duration.ZERO, () -> Files.deleteIfExists(file));
+        var _ = run(file, Duration.ZERO, () -> Files.deleteIfExists(file));
     }
 
     /** Runs an operation on a path, and repeats it until the timeout while the reason for its refusal can pass. */

@@ -40,7 +40,7 @@ final class Positions implements ClientSession {
 
     @Override
     public void saw(SessionToken token) {
-        Position position = byGroup.computeIfAbsent(token.group(), group -> new Position());
+        Position position = byGroup.computeIfAbsent(token.group(), _ -> new Position());
         // The text of a session holds the groups that were used last.
         if (position.lastUse != uses.get()) {
             position.lastUse = uses.incrementAndGet();

@@ -22,7 +22,7 @@ public record ApplicationBuild(
         Consumer<byte[]> decoder) {
     /** Creates a build that decodes a command only when it runs it. */
     public ApplicationBuild(LongSupplier fingerprint, CommandSchema commands, Supplier<@Nullable CodeOutline> outline) {
-        this(fingerprint, commands, outline, command -> {});
+        this(fingerprint, commands, outline, _ -> {});
     }
 
     /**

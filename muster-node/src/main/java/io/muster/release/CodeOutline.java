@@ -89,7 +89,7 @@ public record CodeOutline(
     /** Returns a copy with the configured release text mixed into each known {@code reach}, or taken out again. */
     public CodeOutline with(String text) {
         SortedMap<String, Operation> all = new TreeMap<>(operations);
-        all.replaceAll((name, it) -> new Operation(
+        all.replaceAll((_, it) -> new Operation(
                 it.write,
                 it.signature,
                 it.uses,
@@ -147,7 +147,7 @@ public record CodeOutline(
         }
         Stream.concat(state.places().stream(), operations.keySet().stream()).forEach(member -> {
             int dot = member.indexOf('.');
-            holders.computeIfAbsent(member.substring(0, Math.max(0, dot)), bean -> new ArrayList<>())
+            holders.computeIfAbsent(member.substring(0, Math.max(0, dot)), _ -> new ArrayList<>())
                     .add(member.substring(dot + 1));
         });
         return holders;

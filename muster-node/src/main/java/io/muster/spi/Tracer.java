@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Tracer {
     /** A tracer that records nothing. */
-    Tracer NONE = (trace, name, attributes) -> Span.NONE;
+    Tracer NONE = (_, _, _) -> Span.NONE;
 
     /**
      * Starts a span. It is linked to the calling thread's current span, if there is one.
@@ -82,7 +82,7 @@ public interface Tracer {
     /** A traced operation, which lasts until {@code end} is called. */
     interface Span {
         /** A span that records nothing. */
-        Span NONE = error -> {};
+        Span NONE = _ -> {};
 
         /**
          * Ends this span, on any thread.

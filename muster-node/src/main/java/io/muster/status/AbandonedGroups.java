@@ -10,5 +10,5 @@ import java.util.function.Predicate;
  */
 public record AbandonedGroups(Predicate<String> names, boolean ofServices) {
     /** The value for a node that runs all its stored groups. */
-    public static final AbandonedGroups NONE = new AbandonedGroups(name -> false, false);
+    public static final AbandonedGroups NONE = new AbandonedGroups(_ -> false, false);
 }

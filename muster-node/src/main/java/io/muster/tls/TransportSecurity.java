@@ -139,7 +139,7 @@ public final class TransportSecurity {
     /** Starts a check of the credential files on another thread; call it every {@link #RELOAD_INTERVAL}. */
     public void reloadLater() {
         if (source.hasFiles()) {
-            var unused = submit(reloads, this::reload);
+            var _ = submit(reloads, this::reload);
         }
     }
 

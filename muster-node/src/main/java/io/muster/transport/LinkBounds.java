@@ -36,7 +36,7 @@ public record LinkBounds(
                     + " greeting="
                     + greeting + " greetingPerAddress=" + greetingPerAddress);
         }
-        var unused = new FrameLimits(frameBytes, entryBytes, 0);
+        var _ = new FrameLimits(frameBytes, entryBytes, 0);
     }
 
     /** Creates limits that admit the default number of clients. */

@@ -107,7 +107,7 @@ final class TicketExchange {
         }
         TicketHolder peer = authentication.check(tickets, table.now);
         state.peer = peer;
-        var unused = peer.decided().whenComplete((verdict, failure) -> whenDecided.run());
+        var _ = peer.decided().whenComplete((_, _) -> whenDecided.run());
     }
 
     /**

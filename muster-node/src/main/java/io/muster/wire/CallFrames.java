@@ -11,14 +11,14 @@ final class CallFrames {
 
     private static FrameKind kindOf(Call call) {
         return switch (call) {
-            case Call.Propose propose -> FrameKind.PROPOSE;
-            case Call.Reply reply -> FrameKind.REPLY;
-            case Call.SnapshotAsk ask -> FrameKind.SNAPSHOT_ASK;
-            case Call.SnapshotPiece piece -> FrameKind.SNAPSHOT_PIECE;
-            case Call.SnapshotHeld held -> FrameKind.SNAPSHOT_HELD;
-            case DirectCall.Request request -> FrameKind.REQUEST;
-            case DirectCall.Response response -> FrameKind.RESPONSE;
-            case DirectCall.Clock clock -> FrameKind.CLOCK;
+            case Call.Propose _ -> FrameKind.PROPOSE;
+            case Call.Reply _ -> FrameKind.REPLY;
+            case Call.SnapshotAsk _ -> FrameKind.SNAPSHOT_ASK;
+            case Call.SnapshotPiece _ -> FrameKind.SNAPSHOT_PIECE;
+            case Call.SnapshotHeld _ -> FrameKind.SNAPSHOT_HELD;
+            case DirectCall.Request _ -> FrameKind.REQUEST;
+            case DirectCall.Response _ -> FrameKind.RESPONSE;
+            case DirectCall.Clock _ -> FrameKind.CLOCK;
         };
     }
 
@@ -26,12 +26,12 @@ final class CallFrames {
         return switch (call) {
             case Call.Propose propose -> propose.payload();
             case Call.Reply reply -> reply.payload();
-            case Call.SnapshotAsk ask -> Payload.EMPTY;
+            case Call.SnapshotAsk _ -> Payload.EMPTY;
             case Call.SnapshotPiece piece -> piece.payload();
             case Call.SnapshotHeld held -> held.mark().members();
             case DirectCall.Request request -> request.payload();
             case DirectCall.Response response -> response.payload();
-            case DirectCall.Clock clock -> Payload.EMPTY;
+            case DirectCall.Clock _ -> Payload.EMPTY;
         };
     }
 

@@ -21,8 +21,8 @@ final class MessageFrames {
 
     static FrameKind kindOf(Message message) {
         return switch (message) {
-            case Message.Append append -> FrameKind.APPEND;
-            case Message.AppendReply reply -> FrameKind.APPEND_REPLY;
+            case Message.Append _ -> FrameKind.APPEND;
+            case Message.AppendReply _ -> FrameKind.APPEND_REPLY;
             case Message.Vote vote ->
                 vote.pre() ? FrameKind.PRE_VOTE : vote.asked() ? FrameKind.ASKED_VOTE : FrameKind.VOTE;
             case Message.VoteReply reply -> reply.pre() ? FrameKind.PRE_VOTE_REPLY : FrameKind.VOTE_REPLY;
@@ -31,10 +31,10 @@ final class MessageFrames {
                         ? FrameKind.BINDING_HEARTBEAT
                         : beat.resting() ? FrameKind.RESTING_HEARTBEAT : FrameKind.HEARTBEAT;
             case Message.HeartbeatReply reply -> reply.resting() ? FrameKind.RESTING_REPLY : FrameKind.HEARTBEAT_REPLY;
-            case Message.SnapshotOffer offer -> FrameKind.SNAPSHOT_OFFER;
-            case Message.TimeoutNow now -> FrameKind.TIMEOUT_NOW;
+            case Message.SnapshotOffer _ -> FrameKind.SNAPSHOT_OFFER;
+            case Message.TimeoutNow _ -> FrameKind.TIMEOUT_NOW;
             case Message.ReadIndex ask -> ask.lease() ? FrameKind.LEASE_INDEX : FrameKind.READ_INDEX;
-            case Message.ReadIndexReply reply -> FrameKind.READ_INDEX_REPLY;
+            case Message.ReadIndexReply _ -> FrameKind.READ_INDEX_REPLY;
         };
     }
 

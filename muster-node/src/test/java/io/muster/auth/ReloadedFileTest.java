@@ -42,7 +42,7 @@ class ReloadedFileTest {
 
     @Test
     void aConcurrentCallerWaitsForTheReloadAndGetsTheNewContent() {
-        var unused = proceed.completeOnTimeout(true, 50, TimeUnit.MILLISECONDS);
+        var _ = proceed.completeOnTimeout(true, 50, TimeUnit.MILLISECONDS);
         assertEquals("new", file.get());
     }
 

@@ -108,7 +108,7 @@ class LateThreadsTest extends WithCluster {
             }
         });
         write(node.group(GROUP));
-        var unused = node.group(GROUP).submit("block".getBytes(StandardCharsets.UTF_8), WriteOptions.of(TIMEOUT));
+        var _ = node.group(GROUP).submit("block".getBytes(StandardCharsets.UTF_8), WriteOptions.of(TIMEOUT));
         Await.until("it is being applied", journal::blocked);
         node.close();
         assertFalse(free.isDone(), "the applier may still write a snapshot");

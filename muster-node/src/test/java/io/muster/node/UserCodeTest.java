@@ -123,7 +123,7 @@ class UserCodeTest {
             Thread.currentThread().interrupt();
         };
         for (int i = 0; i < 50; i++) {
-            var unused = group.writeAsync(0L, TIMEOUT);
+            var _ = group.writeAsync(0L, TIMEOUT);
         }
         group.write(0L, TIMEOUT);
         assertFalse(inherited.contains(true));

@@ -66,7 +66,7 @@ final class AlertWebhook {
     private final AtomicLong missed = new AtomicLong();
     private final AtomicBoolean hasDropped = new AtomicBoolean();
     private final CountDownLatch stopping = new CountDownLatch(1);
-    private volatile IntConsumer onDrop = count -> {};
+    private volatile IntConsumer onDrop = _ -> {};
     private final Set<String> withoutQuorum = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Thread sender;
     private volatile @Nullable PlannedStops planned;

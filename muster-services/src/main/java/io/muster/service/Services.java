@@ -229,7 +229,7 @@ public final class Services implements AutoCloseable {
         if (database.source() != null) {
             ClusterName.checkDatabase(config);
         }
-        alerts.filter(any -> !config.client()).ifPresent(webhook -> webhook.start(running));
+        alerts.filter(_ -> !config.client()).ifPresent(webhook -> webhook.start(running));
         if (!config.membership().witness()) {
             sql.start(running.host());
             stalls.start(running);

@@ -357,7 +357,7 @@ class AlertRulesRealTimeTest {
                     .rising("muster_outcome_unknown_total")
                     .fires("UnknownOutcomes");
             IntStream.range(0, 60).forEach(i -> {
-                var unused = group.<Long>writeAsync(1, LIMIT);
+                var _ = group.<Long>writeAsync(1, LIMIT);
             });
             cluster.state("calls are refused")
                     .rising("muster_overload_refused_total")

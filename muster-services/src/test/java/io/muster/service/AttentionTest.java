@@ -256,7 +256,7 @@ class AttentionTest {
     @Test
     void theLeaseOfADeadHolderEndsAlthoughTheLeaderKeepsChanging() throws Exception {
         start(4);
-        var unused = cluster.on("n3").locks().lock("export").acquire(Duration.ofSeconds(5));
+        var _ = cluster.on("n3").locks().lock("export").acquire(Duration.ofSeconds(5));
         cluster.sim().crash("n3");
         cluster.sim().runFor(Duration.ofSeconds(2));
         for (int i = 0; i < 8; i++) {

@@ -103,7 +103,7 @@ class CountLimitsTest {
                 .toList();
         assertEquals(List.of(), listed());
 
-        var unused = services.topics()
+        var _ = services.topics()
                 .transientTopic("prices", String.class)
                 .subscribers(member -> true)
                 .atLeast(1);
@@ -165,7 +165,7 @@ class CountLimitsTest {
         assertThrows(OverloadedException.class, services.locks().lock("order-next")::tryAcquire);
 
         AtomicBoolean runs = new AtomicBoolean();
-        var unused = services.singletons().register("poller", context -> runs.set(true));
+        var _ = services.singletons().register("poller", context -> runs.set(true));
         cluster.sim().runUntil("the singleton to run", Duration.ofSeconds(10), runs::get);
     }
 
@@ -225,7 +225,7 @@ class CountLimitsTest {
         IntStream.range(0, 10_000).forEach(i -> feed.receiver(SubscriberOptions.DEFAULT));
         assertThrows(OverloadedException.class, () -> feed.receiver(SubscriberOptions.DEFAULT));
 
-        var unused = services.topics().transientTopic("prices", String.class).receiver(SubscriberOptions.DEFAULT);
+        var _ = services.topics().transientTopic("prices", String.class).receiver(SubscriberOptions.DEFAULT);
         assertEquals(List.of("n1 subscribers of a topic: 10000 in use by feed"), listed());
     }
 

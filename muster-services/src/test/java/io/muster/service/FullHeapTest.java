@@ -124,7 +124,7 @@ class FullHeapTest {
     private void write(byte kind, int size, String key) {
         byte[] command = new byte[size];
         Arrays.fill(command, kind);
-        var unused = sim.node("n1").group("default").call(command, OPTIONS.withIdempotencyKey(key));
+        var _ = sim.node("n1").group("default").call(command, OPTIONS.withIdempotencyKey(key));
     }
 
     private void add(int mebibytes) {

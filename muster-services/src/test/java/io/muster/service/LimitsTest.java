@@ -158,7 +158,7 @@ class LimitsTest {
         if (accepted(() -> map.put(key, value, Duration.ofDays(36_525)))) {
             // Whatever was stored can be changed and removed.
             String shorter = value.substring(Math.min(size, 100));
-            assertEquals(shorter, map.compute(key, (unused, before) -> shorter));
+            assertEquals(shorter, map.compute(key, (_, before) -> shorter));
             assertTrue(random.nextBoolean() || map.remove(key, shorter));
         }
         assertFalse(accepted(() -> map.put(key, "", Duration.ofDays(36_526))));

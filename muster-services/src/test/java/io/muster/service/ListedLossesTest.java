@@ -222,7 +222,7 @@ class ListedLossesTest {
         for (int i = 0; i < 10; i++) {
             topic.publish("x".repeat(400));
         }
-        var unused = topic.consume("cache", message -> {});
+        var _ = topic.consume("cache", message -> {});
         run(5);
         assertEquals(List.of("consumer prices/cache"), listed("MUSTER-0950"));
     }

@@ -230,7 +230,7 @@ class OverloadedWorkTest {
             }
             if (step % 30 == 29) {
                 String next = cluster.other(cluster.sim().leader(SlowLedger.GROUP));
-                var unused = cluster.fork(next, () -> {
+                var _ = cluster.fork(next, () -> {
                     cluster.sim().node(next).administration().transfer(SlowLedger.GROUP, next, ofSeconds(9));
                     return true;
                 });

@@ -286,7 +286,7 @@ class RequestKeyTest extends KeyedFixture {
             for (int attempt = 0; attempt < 2; attempt++) {
                 String node = "n" + random.nextInt(1, 4);
                 for (Callable<?> write : writes(node, key)) {
-                    var unused = cluster.fork(node, () -> keyed(key, write));
+                    var _ = cluster.fork(node, () -> keyed(key, write));
                 }
                 cluster.sim().runFor(Duration.ofMillis(random.nextLong(8)));
                 cluster.strike(random);

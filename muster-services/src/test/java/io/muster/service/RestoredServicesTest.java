@@ -62,7 +62,7 @@ class RestoredServicesTest {
                 Service.COLLECTIONS,
                 Service.TOPICS);
         ((TopicModule) services.topics()).relay(MusterNode.DEFAULT_GROUP, source);
-        var unused = NodeInternals.of(services.node()).pause().resume();
+        var _ = NodeInternals.of(services.node()).pause().resume();
         return services;
     }
 

@@ -110,7 +110,7 @@ final class ScrapedCluster implements AutoCloseable {
     }
 
     private int port(String id) {
-        return ports.computeIfAbsent(id, unused -> FreePort.lease()).number();
+        return ports.computeIfAbsent(id, _ -> FreePort.lease()).number();
     }
 
     void start(String... ids) {

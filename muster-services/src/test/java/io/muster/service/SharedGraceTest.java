@@ -50,8 +50,8 @@ class SharedGraceTest {
                         .build());
         if (on.node().id().equals("n1")) {
             on.singletons().register("janitor", context -> work.run("singleton"));
-            var unused = on.topics().durable("orders", String.class).consume("audit", message -> work.run("consumer"));
-            var unusedToo =
+            var _ = on.topics().durable("orders", String.class).consume("audit", message -> work.run("consumer"));
+            var _ =
                     on.topics().transientTopic("news", String.class).subscribe(message -> work.run("subscriber"));
         }
     }

@@ -22,7 +22,7 @@ public class SlowLedger implements CommandHandler {
     /** Starts slow writes, and does not wait for them. */
     public static void load(Services services, int writes) {
         for (int i = 0; i < writes; i++) {
-            var unused = services.node().group(GROUP).submit(new byte[1], OPTIONS);
+            var _ = services.node().group(GROUP).submit(new byte[1], OPTIONS);
         }
     }
 

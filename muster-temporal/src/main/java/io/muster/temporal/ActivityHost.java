@@ -101,7 +101,7 @@ final class ActivityHost implements DynamicActivity {
                     throw ApplicationFailure.newFailure(
                             "the database, for activity '" + name + "': " + stalled.reason(), STALLED);
                 case SqlSteps.Foreign foreign -> throw new IllegalStateException(foreign.reason());
-                case SqlSteps.Fenced fenced -> throw new IllegalStateException("a step without a token was fenced");
+                case SqlSteps.Fenced _ -> throw new IllegalStateException("a step without a token was fenced");
             };
         } catch (InterruptedException e) {
             throw handOver(name);
@@ -122,7 +122,7 @@ final class ActivityHost implements DynamicActivity {
     private SqlSteps.Result withPermit(RunningAttempt attempt, String row, CompletableFuture<Boolean> admitted) {
         try {
             ActivityPermits.Holder holder = new ActivityPermits.Holder(
-                    attempt.type.name(), attempt.call.workflowKey(), attempt::givenUp, intake::blocked, thread -> {});
+                    attempt.type.name(), attempt.call.workflowKey(), attempt::givenUp, intake::blocked, _ -> {});
             ActivityPermits.Permit permit = catalog.monitor().permits().acquire(holder);
             try (permit) {
                 if (stopping || !admitted.complete(true)) {
@@ -172,7 +172,7 @@ final class ActivityHost implements DynamicActivity {
         attempt.giveUp();
         code.interrupt();
         // A result does not count now: the code may answer the interrupt by returning, with its work half done.
-        var unused = beatUntil(done, attempt, context, countdown(ActivityPermits.GRACE));
+        var _ = beatUntil(done, attempt, context, countdown(ActivityPermits.GRACE));
         return new SqlSteps.Failed(new TimeoutException("the attempt did not finish within " + timeout));
     }
 
@@ -227,7 +227,7 @@ final class ActivityHost implements DynamicActivity {
             }
             attempt.report(failed.cause());
             SqlSteps.Step seal = new SqlSteps.Step(SQL_SHARD, 0, row, SEAL_TIMEOUT);
-            result = sql.run(seal, connection -> attempt.failure(failed.cause()));
+            result = sql.run(seal, _ -> attempt.failure(failed.cause()));
         }
         return result instanceof SqlSteps.Failed unsealed
                 ? new SqlSteps.Stalled(Fault.of(unsealed.cause()).text())

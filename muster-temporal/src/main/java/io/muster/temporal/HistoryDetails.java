@@ -84,7 +84,7 @@ final class HistoryDetails {
                     for (HistoryEntry entry : Stored.decode(Stored.Changes.class, memo.getFieldsOrThrow(Stored.CHANGES))
                             .steps()) {
                         entries.put(entry.slot(), entry);
-                        steps.computeIfAbsent(entry.slot(), slot -> new Data(entry.time()));
+                        steps.computeIfAbsent(entry.slot(), _ -> new Data(entry.time()));
                     }
                 }
             }
@@ -140,7 +140,7 @@ final class HistoryDetails {
     }
 
     private Data requested(HistoryEvent event, String key, Bytes arguments, Instant time) {
-        Data step = steps.computeIfAbsent(Stored.slotOf(key), slot -> new Data(time));
+        Data step = steps.computeIfAbsent(Stored.slotOf(key), _ -> new Data(time));
         step.key = key;
         step.arguments = arguments;
         byEvent.put(event.getEventId(), step);

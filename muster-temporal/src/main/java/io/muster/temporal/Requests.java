@@ -136,8 +136,8 @@ final class Requests {
                                         ? own.getType()
                                         : WorkflowState.FAILED.name(),
                                 own.getOriginalMessage());
-                    case CanceledFailure cancelled -> new Fault(WorkflowState.CANCELLED.name(), "cancelled");
-                    case TerminatedFailure terminated -> new Fault(WorkflowState.TERMINATED.name(), "terminated");
+                    case CanceledFailure _ -> new Fault(WorkflowState.CANCELLED.name(), "cancelled");
+                    case TerminatedFailure _ -> new Fault(WorkflowState.TERMINATED.name(), "terminated");
                     default ->
                         new Fault(WorkflowState.FAILED.name(), Fault.of(cause).text());
                 });

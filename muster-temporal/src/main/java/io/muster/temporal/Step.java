@@ -42,7 +42,7 @@ final class Step {
     RecordedArguments.@Nullable Callee callee;
 
     /** Says why a signal is not of the awaited type, or returns null. */
-    Function<Bytes, @Nullable String> mismatch = signal -> null;
+    Function<Bytes, @Nullable String> mismatch = _ -> null;
 
     /** Whether the code has given up the step. */
     boolean withdrawn;
@@ -95,7 +95,7 @@ final class Step {
 
     void requestTimer(Duration duration) {
         request(() -> Workflow.newTimer(duration.plusNanos(999_999).truncatedTo(ChronoUnit.MILLIS))
-                .handle((none, cancelled) -> Stored.Outcome.of(Bytes.EMPTY)));
+                .handle((_, _) -> Stored.Outcome.of(Bytes.EMPTY)));
         until = " until " + now().plus(duration);
     }
 

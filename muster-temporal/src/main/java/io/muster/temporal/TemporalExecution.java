@@ -172,7 +172,7 @@ record TemporalExecution(
 
     @Override
     public void retry(int slot, boolean anew) {
-        var unused = previewRetry(slot, anew);
+        var _ = previewRetry(slot, anew);
         resume();
     }
 
@@ -205,7 +205,7 @@ record TemporalExecution(
                 .setNamespace(server.namespace())
                 .setWorkflowExecution(requireClosed("delete").run())
                 .build();
-        var unused = server.write(stub -> stub.deleteWorkflowExecution(request));
+        var _ = server.write(stub -> stub.deleteWorkflowExecution(request));
     }
 
     @Override

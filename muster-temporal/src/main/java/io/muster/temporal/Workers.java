@@ -227,7 +227,7 @@ final class Workers implements WorkflowRun.Listener {
                         .find(name.type(), name.key())
                         .filter(found -> !found.state().closed() && (complete || found.state() != WorkflowState.PARKED))
                         .ifPresent(found -> difference(worker, name.type(), found)
-                                .or(() -> Optional.ofNullable(warning.get()).filter(text -> complete))
+                                .or(() -> Optional.ofNullable(warning.get()).filter(_ -> complete))
                                 .ifPresent(text ->
                                         all.add(new WorkflowMismatch(name.type(), name.key(), found.state(), text))));
                 if (all.size() == WorkflowEngine.MISMATCHES_MAX) {

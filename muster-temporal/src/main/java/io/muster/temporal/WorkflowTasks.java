@@ -64,7 +64,7 @@ final class WorkflowTasks {
     }
 
     void block(Supplier<Boolean> condition) {
-        var unused = yielding(() -> {
+        var _ = yielding(() -> {
             Workflow.await(condition);
             return true;
         });

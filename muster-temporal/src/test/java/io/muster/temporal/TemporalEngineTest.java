@@ -194,7 +194,7 @@ class TemporalEngineTest extends WorkflowEngineContract {
                 StartOptions.DEFAULT.withIfClosed(StartOptions.IfClosed.REPLACE));
 
         for (String id : List.of("first", "first", "second")) {
-            var unused = starts.start(stored, "k", id);
+            var _ = starts.start(stored, "k", id);
             workflows.handle(Scripted.class, "k").join(LIMIT);
         }
 

@@ -27,7 +27,7 @@ final class BackupFindings implements OpenWork.Listener {
         void add(Kind kind, String key) {
             if (ofExecutions.size() < KINDS_MAX || ofExecutions.containsKey(kind)) {
                 ofExecutions.merge(
-                        kind, new Affected(key, 1), (known, one) -> new Affected(known.firstKey, known.count + 1));
+                        kind, new Affected(key, 1), (known, _) -> new Affected(known.firstKey, known.count + 1));
             } else {
                 unlisted++;
             }

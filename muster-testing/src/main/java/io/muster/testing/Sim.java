@@ -70,7 +70,7 @@ public final class Sim implements AutoCloseable {
         this.replay = replay;
         schedule = replay.schedule();
         world = new SimWorld(
-                replay.seed(), SimOptions.THREE_NODES.withNodes(nodes).withGroups(0), (node, group) -> {
+                replay.seed(), SimOptions.THREE_NODES.withNodes(nodes).withGroups(0), (_, _) -> {
                     throw new IllegalStateException("in this simulation, nodes are started only by their applications");
                 });
         this.command = command;

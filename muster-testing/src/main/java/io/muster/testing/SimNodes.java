@@ -67,7 +67,7 @@ public final class SimNodes implements AutoCloseable {
 
     private SimNodes(Builder builder) {
         SimOptions options = SimOptions.THREE_NODES.withNodes(builder.nodes).withGroups(0);
-        world = new SimWorld(Long.getLong("muster.sim.seed", builder.seed), options, (node, group) -> {
+        world = new SimWorld(Long.getLong("muster.sim.seed", builder.seed), options, (_, _) -> {
             throw new IllegalStateException("in this simulation, nodes are started only by SimNodes");
         });
         builder.prepare.accept(world);
@@ -183,7 +183,7 @@ public final class SimNodes implements AutoCloseable {
         started.put(ClientIds.nameOf(id), node);
         if (node.config().node().clusterName().equals(restoredName)
                 && node.config().get(StorageKeys.RESTORE_RESUME).isEmpty()) {
-            var unused = NodeInternals.of(node).pause().resume();
+            var _ = NodeInternals.of(node).pause().resume();
         }
         onStart.accept(node);
     }
@@ -405,11 +405,11 @@ public final class SimNodes implements AutoCloseable {
         private final Map<String, String> properties = new TreeMap<>();
         private int nodes = 3;
         private int initialVoters = NODES_MAX;
-        private Function<String, Map<String, String>> ofNode = id -> Map.of();
-        private Function<String, Map<String, CommandHandler>> groups = id -> Map.of();
-        private Consumer<MusterNode> onStart = node -> {};
-        private Consumer<MusterNode> beforeStop = node -> {};
-        private Consumer<SimWorld> prepare = world -> {};
+        private Function<String, Map<String, String>> ofNode = _ -> Map.of();
+        private Function<String, Map<String, CommandHandler>> groups = _ -> Map.of();
+        private Consumer<MusterNode> onStart = _ -> {};
+        private Consumer<MusterNode> beforeStop = _ -> {};
+        private Consumer<SimWorld> prepare = _ -> {};
 
         private Builder(long seed) {
             this.seed = seed;

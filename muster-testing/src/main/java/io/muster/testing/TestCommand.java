@@ -24,7 +24,7 @@ public final class TestCommand {
         String test = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .walk(frames -> frames.filter(frame -> isTest(frame.getClassName()))
                         // JUnit called the outermost test frame.
-                        .reduce((inner, outer) -> outer)
+                        .reduce((_, outer) -> outer)
                         .map(TestCommand::selected)
                         .orElse(""));
         // Integration tests need the packaged application.

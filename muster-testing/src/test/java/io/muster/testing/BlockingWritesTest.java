@@ -66,7 +66,7 @@ class BlockingWritesTest {
     void theProbeRestartsAStuckNodeAtItsThirdFailedCheck() {
         try (SimNodes sim = start()) {
             LivenessProbe probe = new LivenessProbe(sim);
-            var unused = sleep(sim, 100);
+            var _ = sleep(sim, 100);
             sim.runFor(Duration.ofSeconds(4));
             for (int check = 0; check < 3; check++) {
                 assertEquals(List.of(), probe.check());

@@ -34,7 +34,7 @@ public final class DbSchedulerWorker {
                 Statement statement = connection.createStatement()) {
             statement.execute(SCHEMA);
         }
-        OneTimeTask<Long> task = Tasks.oneTime("job", Long.class).execute((job, context) -> Worker.jobStarted());
+        OneTimeTask<Long> task = Tasks.oneTime("job", Long.class).execute((_, _) -> Worker.jobStarted());
         Scheduler scheduler = Scheduler.create(pool, task)
                 .schedulerName(new SchedulerName.Fixed("benchmark"))
                 .threads(20)

@@ -34,7 +34,7 @@ public final class DbosWorker {
         DBOS dbos = new DBOS(DBOSConfig.defaults("benchmark").withDataSource(Postgres.pool(worker.port)));
         Steps steps = dbos.registerProxy(Steps.class, new DurableSteps(dbos));
         dbos.launch();
-        worker.on(Load.WORKFLOW, caller -> Worker.check(steps.run(0) == Worker.STEPS));
+        worker.on(Load.WORKFLOW, _ -> Worker.check(steps.run(0) == Worker.STEPS));
         worker.serve();
     }
 }

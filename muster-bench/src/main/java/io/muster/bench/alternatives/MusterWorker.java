@@ -120,20 +120,20 @@ public class MusterWorker {
             }
             Thread.sleep(100);
         }
-        map.putAll(Worker.KEYS.stream().collect(Collectors.toMap(key -> key, key -> Worker.VALUE)));
+        map.putAll(Worker.KEYS.stream().collect(Collectors.toMap(key -> key, _ -> Worker.VALUE)));
         worker.on(Load.LOCK, caller -> locks.lock(worker.lockOf(caller))
                 .acquire(Worker.TIMEOUT)
                 .close());
-        worker.on(Load.INCREMENT, caller -> counter.increment());
-        worker.on(Load.PUT, caller -> map.put(Worker.randomKey(), Worker.VALUE));
-        worker.on(Load.GET, caller -> Worker.check(Worker.VALUE.equals(map.get(Worker.randomKey()))));
-        worker.on(Load.HIT, caller -> cache.get(Worker.randomKey(), key -> Worker.VALUE, Worker.LONG_TTL));
-        worker.on(Load.MISS, caller -> cache.get(Worker.newKey(), key -> Worker.VALUE, Worker.SHORT_TTL));
-        worker.on(Load.COUNT, caller -> Worker.check(counts.increment(Worker.randomKey(), 1, Worker.LONG_TTL) > 0));
+        worker.on(Load.INCREMENT, _ -> counter.increment());
+        worker.on(Load.PUT, _ -> map.put(Worker.randomKey(), Worker.VALUE));
+        worker.on(Load.GET, _ -> Worker.check(Worker.VALUE.equals(map.get(Worker.randomKey()))));
+        worker.on(Load.HIT, _ -> cache.get(Worker.randomKey(), _ -> Worker.VALUE, Worker.LONG_TTL));
+        worker.on(Load.MISS, _ -> cache.get(Worker.newKey(), _ -> Worker.VALUE, Worker.SHORT_TTL));
+        worker.on(Load.COUNT, _ -> Worker.check(counts.increment(Worker.randomKey(), 1, Worker.LONG_TTL) > 0));
         worker.on(Load.JOB, caller -> jobs.enqueue(Work::run, (long) caller));
         worker.on(
                 Load.WORKFLOW,
-                caller -> Worker.check(
+                _ -> Worker.check(
                         workflows.execute(Steps.class, UUID.randomUUID().toString(), 0, Worker.TIMEOUT)
                                 == Worker.STEPS));
         worker.serve(() -> workflows.counts().stream()

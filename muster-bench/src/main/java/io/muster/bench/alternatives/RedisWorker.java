@@ -38,15 +38,15 @@ public final class RedisWorker {
             Worker.check(lock.tryLock(Worker.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
             lock.unlock();
         });
-        worker.on(Load.INCREMENT, caller -> counter.incrementAndGet());
-        worker.on(Load.PUT, caller -> map.fastPut(Worker.randomKey(), Worker.VALUE));
-        worker.on(Load.GET, caller -> Worker.check(Worker.VALUE.equals(map.get(Worker.randomKey()))));
-        worker.on(Load.HIT, caller -> getOrLoad(client, Worker.randomKey(), Worker.LONG_TTL));
-        worker.on(Load.MISS, caller -> getOrLoad(client, Worker.newKey(), Worker.SHORT_TTL));
+        worker.on(Load.INCREMENT, _ -> counter.incrementAndGet());
+        worker.on(Load.PUT, _ -> map.fastPut(Worker.randomKey(), Worker.VALUE));
+        worker.on(Load.GET, _ -> Worker.check(Worker.VALUE.equals(map.get(Worker.randomKey()))));
+        worker.on(Load.HIT, _ -> getOrLoad(client, Worker.randomKey(), Worker.LONG_TTL));
+        worker.on(Load.MISS, _ -> getOrLoad(client, Worker.newKey(), Worker.SHORT_TTL));
         RScript scripts = client.getScript();
         String count = scripts.scriptLoad(COUNT);
         String ttl = Long.toString(Worker.LONG_TTL.toMillis());
-        worker.on(Load.COUNT, caller -> {
+        worker.on(Load.COUNT, _ -> {
             List<Object> keys = List.of("counts:" + Worker.randomKey());
             Long sum = scripts.evalSha(RScript.Mode.READ_WRITE, count, RScript.ReturnType.LONG, keys, ttl);
             Worker.check(sum > 0);

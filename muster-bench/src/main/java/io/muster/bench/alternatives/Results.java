@@ -20,8 +20,8 @@ final class Results {
 
     /** Adds a sample, and shows it as progress. */
     void add(String measure, Product product, double value, long failed) {
-        Series series = measures.computeIfAbsent(measure, key -> new EnumMap<>(Product.class))
-                .computeIfAbsent(product, key -> new Series());
+        Series series = measures.computeIfAbsent(measure, _ -> new EnumMap<>(Product.class))
+                .computeIfAbsent(product, _ -> new Series());
         series.values.add(value);
         series.failed += failed;
         System.err.println(measure + ", " + product.title + ": " + rounded(value) + ", " + failed + " failed");

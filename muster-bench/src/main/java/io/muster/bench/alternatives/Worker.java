@@ -107,7 +107,7 @@ final class Worker {
 
     /** Makes an uncaught exception end the process, which the threads of a library would keep alive. */
     static void haltOnFailure() {
-        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+        Thread.currentThread().setUncaughtExceptionHandler((_, failure) -> {
             log(failure);
             Runtime.getRuntime().halt(1);
         });

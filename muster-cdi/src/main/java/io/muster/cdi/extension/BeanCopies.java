@@ -69,7 +69,7 @@ final class BeanCopies {
                     new CommandTable(group, beans),
                     beans,
                     plain,
-                    new EventQueue(group, false, event -> {}),
+                    new EventQueue(group, false, _ -> {}),
                     code);
             // Every entry is a replay, so none queues an event.
             machine.opened(Long.MAX_VALUE, Long.MAX_VALUE);
@@ -83,7 +83,7 @@ final class BeanCopies {
                                     plain,
                                     Map.of(group, machine),
                                     lifecycle.deployment().config().calls(),
-                                    (bean, read) -> false,
+                                    (_, _) -> false,
                                     Map.of())));
             use.accept(machine);
         } finally {

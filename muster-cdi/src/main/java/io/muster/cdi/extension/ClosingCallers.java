@@ -64,16 +64,16 @@ final class ClosingCallers {
                         && container.getContext(bean.getScope()).get(bean) != null)
                 .filter(bean -> reach(bean, each -> each.getScope() == Dependent.class).stream()
                         .anyMatch(this::hasCallback))
-                .filter(bean -> reach(bean, each -> true).stream().anyMatch(each -> isMusters(each) || looksUp(each)))
+                .filter(bean -> reach(bean, _ -> true).stream().anyMatch(each -> isMusters(each) || looksUp(each)))
                 // A bean reaches more than any bean that it uses, unless they form a cycle.
                 .sorted(Comparator.<Bean<?>>comparingInt(
-                                bean -> -reach(bean, each -> true).size())
+                                bean -> -reach(bean, _ -> true).size())
                         .thenComparing(bean -> bean.getBeanClass().getName()))
                 .toList();
         if (!closing.isEmpty()) {
             events.endFor(
                     all.stream()
-                            .filter(bean -> reach(bean, each -> true).stream().anyMatch(closing::contains))
+                            .filter(bean -> reach(bean, _ -> true).stream().anyMatch(closing::contains))
                             .map(Bean::getBeanClass)
                             .collect(Collectors.toSet()),
                     container);

@@ -151,7 +151,7 @@ public class MusterExtension implements Extension {
         injected.add(type);
         if (isReplicated(event.getAnnotatedType())) {
             event.setInjectionTarget(new InterceptedTarget<>(
-                    event.getInjectionTarget(), event.getAnnotatedType(), true, method -> true, this::dispatch));
+                    event.getInjectionTarget(), event.getAnnotatedType(), true, _ -> true, this::dispatch));
         } else if (Overrides.mentions(type, Activity.class)) {
             event.setInjectionTarget(new InterceptedTarget<>(
                     event.getInjectionTarget(),
@@ -268,7 +268,7 @@ public class MusterExtension implements Extension {
             event.<MusterLifecycle>addBean()
                     .beanClass(NodeProducers.class)
                     .types(MusterLifecycle.class, Object.class)
-                    .createWith(context -> made);
+                    .createWith(_ -> made);
             used.orElseThrow().namedBeans().forEach(bean -> SyntheticBeans.add(event, bean));
             OptionalBeans.addGroups(
                     event, furtherGroups(deployment.get().byGroup().keySet()), this::archive);

@@ -295,7 +295,7 @@ public final class MusterLifecycle {
 
     private BeanStateMachine machine(
             String group, List<ReplicatedBean<?>> beans, ReplicaInstances plain, BeanManager container) {
-        BeanCode code = codes.computeIfAbsent(group, absent -> new BeanCode(beans, container));
+        BeanCode code = codes.computeIfAbsent(group, _ -> new BeanCode(beans, container));
         BeanStateMachine machine = new BeanStateMachine(
                 this, new CommandTable(group, beans), beans, plain, published.queue(group, container), code);
         machine.observeWith(observer);

@@ -73,7 +73,7 @@ final class PublishedEvents {
             if (last.takes(event, container)) {
                 return;
             }
-            var unused = events.fireAsync(event).exceptionally(failure -> {
+            var _ = events.fireAsync(event).exceptionally(failure -> {
                 onFailure(group, event, failure);
                 return event;
             });

@@ -78,7 +78,7 @@ final class StartupObservers {
         }
         ClassLoader application = Thread.currentThread().getContextClassLoader();
         overdue = new CompletableFuture<Boolean>().completeOnTimeout(true, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        var unused = overdue.thenAccept(late -> {
+        var _ = overdue.thenAccept(late -> {
             if (late) {
                 Thread thread =
                         Thread.ofPlatform().name("muster-start").daemon().unstarted(this::giveUp);

@@ -15,6 +15,6 @@ final class SyntheticBeans {
                 .types(bean.type(), Object.class)
                 .qualifiers(Addon.Named.qualifier(bean.name(), bean.readOnly()), Any.Literal.INSTANCE)
                 .scope(ApplicationScoped.class)
-                .createWith(context -> bean.instance().get());
+                .createWith(_ -> bean.instance().get());
     }
 }

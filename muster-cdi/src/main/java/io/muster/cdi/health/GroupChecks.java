@@ -33,7 +33,7 @@ public final class GroupChecks {
                     .types(HealthCheck.class, Object.class)
                     .qualifiers(Readiness.Literal.INSTANCE, Any.Literal.INSTANCE)
                     .scope(Dependent.class)
-                    .createWith(context -> {
+                    .createWith(_ -> {
                         Cluster cluster = container
                                 .get()
                                 .createInstance()

@@ -147,7 +147,7 @@ public final class AnnotatedMeters implements CallMeters {
             return result;
         } finally {
             if (result instanceof CompletionStage<?> stage) {
-                stage.whenComplete((value, failure) -> stop.run());
+                stage.whenComplete((_, _) -> stop.run());
             } else {
                 stop.run();
             }

@@ -37,7 +37,7 @@ final class MetricMirror {
      * @param update receives each collected value, for a meter that cannot ask for it
      */
     record Registration(LongConsumer update, Runnable remove) {
-        static final Registration NONE = new Registration(value -> {}, () -> {});
+        static final Registration NONE = new Registration(_ -> {}, () -> {});
     }
 
     MetricMirror(Cluster cluster, Registry registry) {

@@ -17,7 +17,7 @@ final class MetricPoller {
             Thread.ofPlatform().daemon().name("muster-metrics").factory());
 
     MetricPoller(Runnable refresh) {
-        var unused = timer.scheduleWithFixedDelay(() -> run(refresh), 1, 1, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(() -> run(refresh), 1, 1, TimeUnit.SECONDS);
     }
 
     /** A binding tries each name once, so a name that the library rejects is logged once. */

@@ -91,13 +91,13 @@ public class MicrometerBinding {
                 .toList();
         // Micrometer holds the function's argument weakly.
         Meter meter = name.isCounter()
-                ? FunctionCounter.builder(name.name(), registry, unused -> (double) Math.max(0, value.getAsLong()))
+                ? FunctionCounter.builder(name.name(), registry, _ -> (double) Math.max(0, value.getAsLong()))
                         .tags(tags)
                         .register(registry)
-                : Gauge.builder(name.name(), registry, unused -> (double) value.getAsLong())
+                : Gauge.builder(name.name(), registry, _ -> (double) value.getAsLong())
                         .tags(tags)
                         .register(registry);
-        return new MetricMirror.Registration(now -> {}, () -> registry.remove(meter));
+        return new MetricMirror.Registration(_ -> {}, () -> registry.remove(meter));
     }
 
     /** Prometheus's client drops {@code _bucket} from the name of a gauge, so the buckets must be Micrometer's own. */
@@ -112,6 +112,6 @@ public class MicrometerBinding {
                         .toArray())
                 .register(registry);
         histograms.put(name, histogram);
-        return new MetricMirror.Registration(now -> {}, () -> registry.remove(histogram));
+        return new MetricMirror.Registration(_ -> {}, () -> registry.remove(histogram));
     }
 }

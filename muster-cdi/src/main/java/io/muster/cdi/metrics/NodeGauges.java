@@ -100,7 +100,7 @@ public class NodeGauges {
             return new MetricMirror.Registration(now -> counter.inc(Math.max(0, now - counter.getCount())), remove);
         }
         // A registry may hold the function's argument weakly.
-        registry.gauge(metadata, registry, unused -> (double) value.getAsLong(), tags);
-        return new MetricMirror.Registration(now -> {}, remove);
+        registry.gauge(metadata, registry, _ -> (double) value.getAsLong(), tags);
+        return new MetricMirror.Registration(_ -> {}, remove);
     }
 }

@@ -71,7 +71,7 @@ public class OpenTelemetryBinding {
             Meter meter = library.getMeter(SCOPE);
             Telemetry telemetry = cluster.telemetry();
             telemetry.export(new OpenTelemetryTracer(library), (name, micros) -> histograms
-                    .computeIfAbsent(name, absent -> histogram(meter, name, telemetry.buckets()))
+                    .computeIfAbsent(name, _ -> histogram(meter, name, telemetry.buckets()))
                     .record(micros));
             follow(meter);
             poller = new MetricPoller(() -> follow(meter));

@@ -109,7 +109,7 @@ public final class BeanAccess {
 
     /** Calls a method whose result is not used, and returns when its work is done; see {@link DiscardedResults}. */
     <B> void run(Bean<B> bean, Method method, @Nullable Object... arguments) throws Exception {
-        var unused = use(bean, target -> {
+        var _ = use(bean, target -> {
             try {
                 DiscardedResults.complete(method, ClassMembers.invoke(method, target, arguments));
             } catch (Exception | Error e) {

@@ -185,7 +185,7 @@ final class EntityBinding implements ServiceBinding {
         EntityType.Builder<T> builder = EntityType.builder(
                         entity.name().isEmpty() ? bean.getSimpleName() : entity.name(),
                         api,
-                        self -> api.cast(objects.create(bean)),
+                        _ -> api.cast(objects.create(bean)),
                         further)
                 .shardGroup(inspection.expand(entity.shardGroup()))
                 .maxIdle(MusterConfig.duration(inspection.expand(entity.maxIdle())))
@@ -196,7 +196,7 @@ final class EntityBinding implements ServiceBinding {
                         .toArray(Class<?>[]::new))
                 .container(objects);
         for (Class<?> group : entity.groups()) {
-            builder.group(self -> objects.create(group), apis(group).toArray(Class<?>[]::new));
+            builder.group(_ -> objects.create(group), apis(group).toArray(Class<?>[]::new));
         }
         return builder.build();
     }
@@ -278,7 +278,7 @@ final class EntityBinding implements ServiceBinding {
         if (services.runs(Service.ENTITIES)) {
             Event<EntityTypeRegistered> events = access.container().getEvent().select(EntityTypeRegistered.class);
             services.entities().onRegistration(registered -> {
-                var unused = events.fireAsync(registered);
+                var _ = events.fireAsync(registered);
                 events.fire(registered);
             });
         }

@@ -44,8 +44,8 @@ record HttpAddress(int port, String root) {
                         "http.port")
                 .flatMap(key -> config.apply(key).stream())
                 .findFirst()
-                .or(() -> config.apply("wlp.server.name").map(liberty -> "9080"))
-                .or(() -> config.apply("jboss.server.name").map(wildFly -> "8080"));
+                .or(() -> config.apply("wlp.server.name").map(_ -> "9080"))
+                .or(() -> config.apply("jboss.server.name").map(_ -> "8080"));
     }
 
     @SuppressWarnings("BanJNDI") // the name is a constant

@@ -49,7 +49,7 @@ final class JobBinding implements ServiceBinding {
         }
 
         void addTo(WorkflowCatalog catalog) {
-            var _ = JobClient.add(catalog, bean, method, options, keyWindow, arguments -> null);
+            var _ = JobClient.add(catalog, bean, method, options, keyWindow, _ -> null);
         }
     }
 

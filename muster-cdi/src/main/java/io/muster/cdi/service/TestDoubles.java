@@ -233,7 +233,7 @@ final class TestDoubles {
     }
 
     private Object proxy(Class<?> type, Object target, @Nullable Bean<?> own, List<Declared> offered) {
-        return ClassProxy.of(type, (proxy, method, given) -> {
+        return ClassProxy.of(type, (_, method, given) -> {
             @Nullable Object[] arguments = given == null ? new Object[0] : given;
             method.trySetAccessible();
             for (Declared each : ActivityType.journaled() ? offered : List.<Declared>of()) {

@@ -285,7 +285,7 @@ final class TopicBinding implements ServiceBinding {
             consumer.method.setAccessible(true);
             MessageHandler<Object> handler = message -> beans.run(bean, consumer.method, message);
             if (consumer.key.durable) {
-                var unused = services.topics()
+                var _ = services.topics()
                         .durable(consumer.key.topic, consumer.type)
                         .consume(
                                 consumer.name, message -> handler.handle(consumer.wrapped ? message : message.value()));
@@ -297,7 +297,7 @@ final class TopicBinding implements ServiceBinding {
     }
 
     private static void subscribe(TransientTopic<?> topic, SubscriberOptions options, MessageHandler<Object> handler) {
-        var unused = topic.subscribe(options, handler::handle).closed().thenAccept(reason -> {
+        var _ = topic.subscribe(options, handler::handle).closed().thenAccept(reason -> {
             if (reason != CloseReason.STOPPED) {
                 subscribe(topic, options, handler);
             }

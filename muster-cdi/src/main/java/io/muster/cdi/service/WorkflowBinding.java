@@ -142,7 +142,7 @@ final class WorkflowBinding implements ServiceBinding {
                     AttemptOptions.duration("retention", annotation.retention(), inspection),
                     AttemptOptions.queue(annotation.queue(), inspection));
             Duration keyWindow = AttemptOptions.keyWindow(annotation.keyWindow(), inspection);
-            trial.add(bean, options, keyWindow, replay -> new Ending.Parked("", null, -1));
+            trial.add(bean, options, keyWindow, _ -> new Ending.Parked("", null, -1));
             workflows.put(bean, options);
             inspection.names().add(Kind.WORKFLOW, bean, annotation.name());
             ReceiveCalls.scan(
@@ -177,7 +177,7 @@ final class WorkflowBinding implements ServiceBinding {
         try {
             String name = annotation.name().isEmpty() ? where : annotation.name();
             ActivityOptions options = AttemptOptions.of(method, annotation, inspection);
-            trial.add(name, options, bean, method, arguments -> null);
+            trial.add(name, options, bean, method, _ -> null);
             inspection.names().add(Kind.ACTIVITY, bean, method, annotation.name());
             activities.add(new Found(bean, method, name, options));
         } catch (IllegalArgumentException e) {
@@ -227,7 +227,7 @@ final class WorkflowBinding implements ServiceBinding {
         });
         catalog.onParked(event -> {
             Event<WorkflowParked> events = beans.container().getEvent().select(WorkflowParked.class);
-            var unused = events.fireAsync(event);
+            var _ = events.fireAsync(event);
             events.fire(event);
         });
     }
@@ -298,7 +298,7 @@ final class WorkflowBinding implements ServiceBinding {
         for (Class<?> type : activities.stream().map(Found::bean).distinct().toList()) {
             try {
                 if (deployed.contains(type)) {
-                    beans.use(beans.find(type), instance -> true);
+                    beans.use(beans.find(type), _ -> true);
                 }
             } catch (Exception e) {
                 Driver.LOG.log(Level.WARNING, "the activities of " + type.getName() + " cannot be created", e);

@@ -225,7 +225,7 @@ public final class ServicesRecorder {
         facts.put(
                 "token",
                 Long.toString(node.locks().lock("door").acquire(TIMEOUT).token()));
-        var unused = Executors.newVirtualThreadPerTaskExecutor()
+        var _ = Executors.newVirtualThreadPerTaskExecutor()
                 .submit(() -> node.locks().lock("door").acquire(HOUR));
         await("a request waits", () -> node.locks().status("door").orElseThrow().waiters() == 1);
         node.locks().semaphore("pool", 3).acquire(TIMEOUT);

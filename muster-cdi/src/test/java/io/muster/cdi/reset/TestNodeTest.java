@@ -145,7 +145,7 @@ class TestNodeTest {
     @Test
     void aBeansWatchLastsUntilItIsClosedAndATestsWatchEnds() throws Exception {
         List<Object> ofTest = new CopyOnWriteArrayList<>();
-        var unused = holder.visits.watch(ofTest::add);
+        var _ = holder.visits.watch(ofTest::add);
         TestNode.reset();
         holder.visits.put("ann", 1);
         Await.until("the change", LIMIT, () -> holder.changes.toString().contains("ann"));

@@ -51,7 +51,7 @@ class OrderlyStopTest {
     private static void work(String name) throws InterruptedException {
         STARTED.release();
         try {
-            var unused = new CountDownLatch(1).await(workTime.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = new CountDownLatch(1).await(workTime.toMillis(), TimeUnit.MILLISECONDS);
             EVENTS.add(name);
         } catch (InterruptedException e) {
             EVENTS.add("interrupted");

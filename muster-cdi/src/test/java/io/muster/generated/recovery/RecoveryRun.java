@@ -103,7 +103,7 @@ final class RecoveryRun implements AutoCloseable {
     /** Leaves some calls in flight. */
     private void beginSome() {
         for (int left = random.nextInt(3); left > 0; left--) {
-            var unused = nodes.begin(any(nodes.running()), anyWrite());
+            var _ = nodes.begin(any(nodes.running()), anyWrite());
             runUpTo(4);
         }
     }

@@ -275,11 +275,11 @@ public final class Envelope {
     public static void check(EntryKind kind, byte[] envelope) {
         switch (kind) {
             case COMMAND -> {
-                var unused = commands(envelope);
+                var _ = commands(envelope);
             }
             case SESSION -> {
                 Payload payload = Payload.wrap(envelope);
-                var unused =
+                var _ =
                         switch (payload.size() > FLAGS ? payload.byteAt(FLAGS) : OPEN) {
                             case RELEASE -> decodeRelease(payload);
                             case VOID -> decodeVoid(payload);

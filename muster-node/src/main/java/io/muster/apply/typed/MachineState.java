@@ -80,7 +80,7 @@ sealed interface MachineState {
                 }
             }
         }
-        ObjectState state = ObjectState.find(codecs, machine.getClass(), field -> true, "");
+        ObjectState state = ObjectState.find(codecs, machine.getClass(), _ -> true, "");
         if (!state.problems().isEmpty()) {
             return new None(state.problems().stream().map(Object::toString).collect(Collectors.joining("; "))
                     + "; or override save and load");

@@ -81,7 +81,7 @@ public final class TypedStateMachine implements HandlerTraits.Provider, Inspecta
                 () -> TypedCode.outline(machine, commands, results.values(), state),
                 commands::decode);
         if (MachineState.overrides(machine, "batchApplied", long.class, long.class, long.class)) {
-            buffers.record(machine.getClass(), machine, state instanceof MachineState.ByParts, field -> false);
+            buffers.record(machine.getClass(), machine, state instanceof MachineState.ByParts, _ -> false);
         }
         String version = machine.codeVersion();
         ApplicationCode code = version == null || state.unsavable() != null
@@ -304,7 +304,7 @@ public final class TypedStateMachine implements HandlerTraits.Provider, Inspecta
                         .orElseThrow(
                                 () -> new IllegalArgumentException("the parameter command is null. Give a command"))),
                 results.values(),
-                (outcome, index) -> results.open(outcome, null)));
+                (outcome, _) -> results.open(outcome, null)));
     }
 
     @Override
@@ -340,7 +340,7 @@ public final class TypedStateMachine implements HandlerTraits.Provider, Inspecta
         // Versions with only the types of Codecs.original() cannot digest these field types. A different fingerprint
         // keeps their nodes from comparing digests with this one.
         boolean laterTypes = state instanceof MachineState.ByFields
-                && !ObjectState.find(new Codecs().original(), machine.getClass(), field -> true, "")
+                && !ObjectState.find(new Codecs().original(), machine.getClass(), _ -> true, "")
                         .problems()
                         .isEmpty();
         int revision =

@@ -73,10 +73,10 @@ public record AtomicShape(Class<?> type, Shape<Object> inner) implements Shape<O
     public Object create(Object content) {
         Object made =
                 switch (content) {
-                    case Long number -> type == LongAdder.class ? new LongAdder() : new AtomicLong();
-                    case Integer number -> new AtomicInteger();
-                    case Boolean flag -> new AtomicBoolean();
-                    case Double number -> new DoubleAdder();
+                    case Long _ -> type == LongAdder.class ? new LongAdder() : new AtomicLong();
+                    case Integer _ -> new AtomicInteger();
+                    case Boolean _ -> new AtomicBoolean();
+                    case Double _ -> new DoubleAdder();
                     case long[] array -> new AtomicLongArray(array.length);
                     case int[] array -> new AtomicIntegerArray(array.length);
                     default ->

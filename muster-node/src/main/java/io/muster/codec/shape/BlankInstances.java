@@ -48,9 +48,9 @@ public final class BlankInstances {
             if (builder != null) {
                 MemberAccess.Factory make = MemberAccess.factory(constructor);
                 MemberAccess.Factory newBuilder = MemberAccess.factory(builder);
-                MemberAccess.Factory built = arguments -> make.make(newBuilder.make());
+                MemberAccess.Factory built = _ -> make.make(newBuilder.make());
                 try {
-                    var unused = ReplayScope.outside(built::make);
+                    var _ = ReplayScope.outside(built::make);
                     return built;
                 } catch (RuntimeException requiresValues) {
                     return withoutConstructor(type);

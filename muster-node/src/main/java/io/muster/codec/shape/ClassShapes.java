@@ -90,7 +90,7 @@ final class ClassShapes {
                 OwnedField.of(
                                 type,
                                 place,
-                                f -> true,
+                                _ -> true,
                                 ShapeCache.of(List.of()).original().builder())
                         .stream()
                         .map(OwnedField::field)
@@ -115,7 +115,7 @@ final class ClassShapes {
      */
     private Shape<Object> construct(Resolved type, SignaturePath place, RecordShape shape) {
         Class<?> raw = type.raw();
-        List<OwnedField> owned = new ArrayList<>(OwnedField.of(type, place, f -> true, builder));
+        List<OwnedField> owned = new ArrayList<>(OwnedField.of(type, place, _ -> true, builder));
         MatchingConstructor match = MatchingConstructor.find(
                 raw, owned.stream().map(OwnedField::field).toList());
         owned.sort(Comparator.comparing(
@@ -199,7 +199,7 @@ final class ClassShapes {
         try {
             List<Members.Member> members = new ArrayList<>();
             boolean allFinal = true;
-            for (OwnedField owned : OwnedField.of(type, place, f -> true, builder)) {
+            for (OwnedField owned : OwnedField.of(type, place, _ -> true, builder)) {
                 Field field = owned.field();
                 allFinal &= Modifier.isFinal(field.getModifiers());
                 members.add(new Members.Member(

@@ -40,8 +40,8 @@ public final class ContainerForms {
             "Set.of", Set::copyOf,
             "Stream.toList", content -> content.stream().toList(),
             "Arrays.asList", content -> Arrays.asList(content.toArray()),
-            "EmptyList", content -> Collections.emptyList(),
-            "EmptySet", content -> Collections.emptySet(),
+            "EmptyList", _ -> Collections.emptyList(),
+            "EmptySet", _ -> Collections.emptySet(),
             "SingletonList",
                     content -> Collections.singletonList(content.iterator().next()),
             "SingletonSet", content -> Collections.singleton(content.iterator().next()),
@@ -53,7 +53,7 @@ public final class ContainerForms {
     /** The factories of fixed-size maps, by form. */
     private static final Map<String, Function<Map<Object, Object>, Object>> FIXED_MAPS = Map.of(
             "Map.of", Map::copyOf,
-            "EmptyMap", content -> Collections.emptyMap(),
+            "EmptyMap", _ -> Collections.emptyMap(),
             "SingletonMap", ContainerForms::singleton);
 
     private static final ClassValue<String> FIXED = new ClassValue<>() {

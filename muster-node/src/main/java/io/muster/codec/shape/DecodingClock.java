@@ -62,7 +62,7 @@ final class DecodingClock extends ReplayScope {
             throw rejection;
         }
         if (made == null) {
-            made = clock.search(values, DOUBLINGS, code, any -> true);
+            made = clock.search(values, DOUBLINGS, code, _ -> true);
         }
         if (made == null) {
             throw rejection;

@@ -49,7 +49,7 @@ final class GraphReader {
     static @Nullable Class<?> classOfNodes(Shape<?> shape) {
         return switch (shape) {
             case SumShape sum -> sum.type();
-            case NamedShape named -> Object.class;
+            case NamedShape _ -> Object.class;
             default -> Subclasses.extensible(shape);
         };
     }

@@ -80,7 +80,7 @@ final class GraphWriter {
                         "Use a LinkedHashSet or a LinkedHashMap");
             }
             try {
-                var unused = keys.contains(key);
+                var _ = keys.contains(key);
             } catch (StackOverflowError e) {
                 throw new NotEncodableException(
                         "",

@@ -128,7 +128,7 @@ public final class Graphs {
     public static @Nullable Object read(Unpacker in, Supplier<@Nullable Object> root) {
         Extensions outer = Extensions.of(in);
         GraphReader reader = new GraphReader();
-        in.extend(new Extensions(outer.named(), null, reader, new SharedValues(any -> true)));
+        in.extend(new Extensions(outer.named(), null, reader, new SharedValues(_ -> true)));
         Object value = root.get();
         reader.readLinks(in);
         in.extend(outer);

@@ -101,10 +101,10 @@ final class IgnoredProperties {
 
     private static Object emptyLike(Object tree) {
         return switch (tree) {
-            case Number number -> 0L;
-            case Boolean flag -> false;
-            case List<?> list -> List.of();
-            case Map<?, ?> map -> Map.of();
+            case Number _ -> 0L;
+            case Boolean _ -> false;
+            case List<?> _ -> List.of();
+            case Map<?, ?> _ -> Map.of();
             default -> "";
         };
     }

@@ -100,9 +100,9 @@ public final class JsonLikeShape implements Shape<Object> {
         Shape<?> shape =
                 switch (value) {
                     case Map<?, ?> map when map.keySet().stream().allMatch(String.class::isInstance) -> maps;
-                    case List<?> list -> lists;
-                    case BigDecimal decimal -> scalar(BigDecimal.class);
-                    case BigInteger integer -> scalar(BigInteger.class);
+                    case List<?> _ -> lists;
+                    case BigDecimal _ -> scalar(BigDecimal.class);
+                    case BigInteger _ -> scalar(BigInteger.class);
                     default -> PLAIN.contains(value.getClass()) ? scalar(value.getClass()) : null;
                 };
         return (Shape<Object>) shape;

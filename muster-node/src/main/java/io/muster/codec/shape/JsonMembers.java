@@ -146,7 +146,7 @@ public final class JsonMembers {
                     plainNames.add(plain(name));
                     (isReadOnly(field) ? derived : assignable).add(plain(name));
                     fieldsByName
-                            .computeIfAbsent(plain(name), any -> new ArrayList<>())
+                            .computeIfAbsent(plain(name), _ -> new ArrayList<>())
                             .add(field);
                     (isUnordered(field.getType()) ? sets : others).add(Masks.hash(name));
                     if (field.isAnnotationPresent(Sensitive.class)) {

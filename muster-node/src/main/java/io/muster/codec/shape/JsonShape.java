@@ -156,7 +156,7 @@ public record JsonShape(Type type, JsonBinding binding, JsonBinding unlimited, J
         // A decimal number takes one more level.
         if (anyDepth && out.depth() + DeepJson.depth(json) >= Packer.STATE_DEPTH_MAX) {
             if (out.readsBack()) {
-                var unused = ReadBack.require(type, () -> value(upperPart(json), unlimited, json));
+                var _ = ReadBack.require(type, () -> value(upperPart(json), unlimited, json));
             }
             out.raw(TEXT);
             out.string(json);
@@ -179,7 +179,7 @@ public record JsonShape(Type type, JsonBinding binding, JsonBinding unlimited, J
             }
         } else if (out.readsBack()) {
             Object written = tree;
-            var unused = ReadBack.require(type, () -> value(written, anyDepth));
+            var _ = ReadBack.require(type, () -> value(written, anyDepth));
         }
         if (tree == null) {
             JsonLikeShape.writeNull(out);

@@ -57,7 +57,7 @@ public final class ObjectShape implements Shape<Object> {
         this.type = type;
         defaults = new MemberDefaults(type);
         members = new Members(type.getSimpleName(), List.of(), null);
-        factory = arguments -> {
+        factory = _ -> {
             throw new IllegalStateException(type + " is not complete");
         };
     }

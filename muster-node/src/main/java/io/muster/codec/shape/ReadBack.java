@@ -119,7 +119,7 @@ public final class ReadBack {
         }
         Packer alone = new Packer();
         alone.beExact();
-        alone.extend(new Extensions(null, null, null, new SharedValues(any -> true)));
+        alone.extend(new Extensions(null, null, null, new SharedValues(_ -> true)));
         try {
             encoder.accept(alone);
         } catch (NotEncodableException needsNotes) {
@@ -129,7 +129,7 @@ public final class ReadBack {
         }
         Unpacker in = new Unpacker(alone.toByteArray());
         in.beExact();
-        in.extend(new Extensions(null, null, null, new SharedValues(any -> true)));
+        in.extend(new Extensions(null, null, null, new SharedValues(_ -> true)));
         return require(type, () -> {
             use.accept(shape.read(in));
             return true;

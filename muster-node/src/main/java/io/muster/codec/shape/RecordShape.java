@@ -70,7 +70,7 @@ public final class RecordShape implements Shape<Object> {
             completing.set(i, mark != null && mark.level() >= Added.COMPLETE_FROM);
         }
         members = new Members(name, List.of(), null);
-        factory = arguments -> {
+        factory = _ -> {
             throw new IllegalStateException(name + " is not complete");
         };
         restore = new ConstructorRestore(type, members, factory, List.of());
@@ -139,7 +139,7 @@ public final class RecordShape implements Shape<Object> {
             if (graph != null && type.isRecord() && members.hasLinks()) {
                 checkConstructor();
             }
-            if (out.readsBack() && mayReject() && ReadBack.copy(out, this, value, copy -> {})) {
+            if (out.readsBack() && mayReject() && ReadBack.copy(out, this, value, _ -> {})) {
                 // The copy has covered the members.
                 out.readBack(false);
                 members.write(out, value, null);

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 public final class Scalars {
     /** The codec of {@code void} and {@code Void}, which accepts only null. */
     static final Shape<Object> NOTHING = new Scalar<>(
-            (out, v) -> {
+            (_, _) -> {
                 throw new NotEncodableException("", "a value where void is declared", "Return null");
             },
             in -> {
                 throw MalformedValueException.mismatch(in, "nil expected");
             },
-            v -> Digests.NIL,
+            _ -> Digests.NIL,
             null,
             true);
 

@@ -436,10 +436,10 @@ public final class ShapeBuilder {
         Shape<Object> key = argument(type, 0, place);
         if (type.raw() == EnumSet.class) {
             return new CollectionShape(
-                    EnumSet.class, Containers.Kind.of(c -> (Collection<Object>) EnumSet.noneOf(constants)), key);
+                    EnumSet.class, Containers.Kind.of(_ -> (Collection<Object>) EnumSet.noneOf(constants)), key);
         }
         Containers.Kind<Map<Object, Object>> kind =
-                Containers.Kind.of(c -> (Map<Object, Object>) new EnumMap(constants));
+                Containers.Kind.of(_ -> (Map<Object, Object>) new EnumMap(constants));
         return map(kind, type, place);
     }
 

@@ -101,13 +101,13 @@ public final class ShapeWalk {
             case MapShape map -> List.of(map.key(), map.inner());
             case RecordShape record -> parts(record.members());
             case ObjectShape object -> parts(object.members());
-            case Scalar<?> scalar -> List.of();
-            case EnumShape<?> constants -> List.of();
-            case JsonLikeShape any -> List.of();
-            case PropertiesShape properties -> List.of();
-            case JsonShape json -> List.of();
-            case ValueCodecShape foreign -> List.of();
-            case GraphShape graph -> List.of();
+            case Scalar<?> _ -> List.of();
+            case EnumShape<?> _ -> List.of();
+            case JsonLikeShape _ -> List.of();
+            case PropertiesShape _ -> List.of();
+            case JsonShape _ -> List.of();
+            case ValueCodecShape _ -> List.of();
+            case GraphShape _ -> List.of();
         };
     }
 

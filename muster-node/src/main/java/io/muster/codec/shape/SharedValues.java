@@ -41,7 +41,7 @@ public final class SharedValues {
 
     /** Returns an instance for a value whose records are nested too deeply. It gives an id to each of them. */
     static SharedValues ofChains() {
-        SharedValues shared = new SharedValues(any -> false);
+        SharedValues shared = new SharedValues(_ -> false);
         shared.chains = new RecordChains();
         return shared;
     }
@@ -111,7 +111,7 @@ public final class SharedValues {
     /** Runs a decoder of what {@link #writing} has written. */
     public static @Nullable Object reading(Unpacker in, Supplier<@Nullable Object> content) {
         Object outer = in.extensions();
-        in.extend(new Extensions(null, null, null, new SharedValues(any -> true)));
+        in.extend(new Extensions(null, null, null, new SharedValues(_ -> true)));
         Object value = content.get();
         in.extend(outer);
         return value;
@@ -163,7 +163,7 @@ public final class SharedValues {
     Object read(Unpacker in, Shape<Object> shape, @Nullable Object initial) {
         if (in.skips(CHAIN)) {
             for (int left = in.array(); left > 0; left--) {
-                var unused = read(in, shape, null);
+                var _ = read(in, shape, null);
             }
             in.end();
         }

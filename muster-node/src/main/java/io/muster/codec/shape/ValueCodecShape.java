@@ -19,7 +19,7 @@ public record ValueCodecShape(ValueCodec<Object> codec) implements Shape<Object>
         byte[] bytes = codec.encode(value);
         out.binary(bytes);
         if (out.readsBack()) {
-            var unused = ReadBack.require(codec.type(), () -> decode(bytes));
+            var _ = ReadBack.require(codec.type(), () -> decode(bytes));
         }
     }
 

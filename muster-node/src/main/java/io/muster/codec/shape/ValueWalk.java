@@ -17,7 +17,7 @@ public abstract class ValueWalk<R extends @Nullable Object, X extends Exception>
     protected final R visit(Shape<?> shape, Object value) throws X {
         return switch (shape) {
             case Scalar<?> scalar -> scalar(value);
-            case EnumShape<?> constants -> scalar(value);
+            case EnumShape<?> _ -> scalar(value);
             case RecordShape record -> object(record, record.members(), value);
             case ObjectShape object -> object(object, object.members(), value);
             case SumShape sum -> {
@@ -30,7 +30,7 @@ public abstract class ValueWalk<R extends @Nullable Object, X extends Exception>
             case CollectionShape collection -> elements(collection.inner(), (Collection<?>) value);
             case MapShape map -> entries(map.key(), map.inner(), (Map<?, ?>) value);
             case PropertiesShape properties -> properties((Map<?, ?>) value);
-            case JsonLikeShape any -> untyped(value);
+            case JsonLikeShape _ -> untyped(value);
             case NamedShape named -> visit(named.shapeOf(value), value);
             case JsonShape json -> json(json, value);
             case ValueCodecShape foreign -> opaque(() -> foreign.codec().encode(value));

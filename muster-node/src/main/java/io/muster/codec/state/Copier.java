@@ -114,17 +114,17 @@ abstract class Copier implements Occurrence.Content {
                 && ShapeWalk.all(root).stream()
                         .allMatch(part -> part.isPlain()
                                 || switch (part) {
-                                    case ObjectShape object -> true;
+                                    case ObjectShape _ -> true;
                                     case RecordShape record ->
                                         !record.type().isInterface()
                                                 && !record.members().mayOmit();
-                                    case SumShape sum -> true;
-                                    case OptionalShape<?> optional -> true;
-                                    case CollectionShape collection -> true;
-                                    case MapShape map -> true;
-                                    case ArrayShape array -> true;
+                                    case SumShape _ -> true;
+                                    case OptionalShape<?> _ -> true;
+                                    case CollectionShape _ -> true;
+                                    case MapShape _ -> true;
+                                    case ArrayShape _ -> true;
                                     case AtomicShape atomic -> !FieldNotes.hasOccurrences(atomic);
-                                    case Scalar<?> scalar -> true;
+                                    case Scalar<?> _ -> true;
                                     default -> false;
                                 });
     }

@@ -170,7 +170,7 @@ final class FieldNotes {
     /** Returns whether a shape's values may contain occurrences, as defined by {@code Tracker.isOccurrence}. */
     static boolean hasOccurrences(Shape<?> shape) {
         return switch (shape) {
-            case Scalar<?> scalar -> false;
+            case Scalar<?> _ -> false;
             case CollectionShape collection -> !collection.inner().isPlain();
             case MapShape map -> !map.key().isPlain() || !map.inner().isPlain();
             case ArrayShape array -> !array.inner().isPlain();

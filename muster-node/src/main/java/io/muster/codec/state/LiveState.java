@@ -175,7 +175,7 @@ public final class LiveState {
                 int field = i;
                 Note.write(out, writers.get(i).measure(trial -> values.accept(trial, field)));
             }
-            others.forEach(other -> Note.write(out, List.of()));
+            others.forEach(_ -> Note.write(out, List.of()));
         }
         for (int i = 0; i < fields.size(); i++) {
             int field = i;
@@ -370,7 +370,7 @@ public final class LiveState {
     public void reset() {
         for (byte[] state : agreed == null ? List.of(blank) : List.of(blank, agreed)) {
             // The initial state may differ between nodes, and so may the draws of its constructors.
-            var unused = ReplayScope.outside(() -> fill(new Unpacker(state), true));
+            var _ = ReplayScope.outside(() -> fill(new Unpacker(state), true));
         }
         fields.forEach(field -> absent.add(field.names().current()));
     }
@@ -441,7 +441,7 @@ public final class LiveState {
         }
         ids.removeFirst();
         in.tuple(ids.size());
-        return ids.stream().map(id -> Note.read(in)).toList();
+        return ids.stream().map(_ -> Note.read(in)).toList();
     }
 
     /** Returns the name of a stored field that the class lacks, qualified if the class has another of that name. */
@@ -485,7 +485,7 @@ public final class LiveState {
         for (int i = 0; i < ids.size(); i++) {
             Integer index = indexes.get(ids.get(i));
             if (index == null) {
-                unmatchedIds.merge(name(ids.get(i)), i, (one, other) -> NONE);
+                unmatchedIds.merge(name(ids.get(i)), i, (_, _) -> NONE);
             } else {
                 matched.add(index);
             }
@@ -494,7 +494,7 @@ public final class LiveState {
         for (int i = 0; i < fields.size(); i++) {
             if (!matched.contains(i)) {
                 for (String name : fields.get(i).names().accepted()) {
-                    unmatchedFields.merge(name, i, (one, other) -> NONE);
+                    unmatchedFields.merge(name, i, (_, _) -> NONE);
                 }
             }
         }

@@ -111,7 +111,7 @@ final class MemberCopier extends Copier {
         if (readsBack
                 && shape instanceof RecordShape record
                 && record.mayReject()
-                && ReadBack.copy(out, shape, type, alone(), copy -> {})) {
+                && ReadBack.copy(out, shape, type, alone(), _ -> {})) {
             // That has covered the members.
             out.readBack(false);
         }

@@ -107,7 +107,7 @@ public final class ObjectState {
         }
         ShapeBuilder check = shapes.builder();
         Map<String, List<StoredNames>> byOwner = new TreeMap<>();
-        fields.forEach(field -> byOwner.computeIfAbsent(field.owner().stored(), owner -> new ArrayList<>())
+        fields.forEach(field -> byOwner.computeIfAbsent(field.owner().stored(), _ -> new ArrayList<>())
                 .add(field.names()));
         byOwner.values().forEach(names -> StoredNames.check(names, RemovedMembers.droppedBy(type), check, place));
         StoredNames.check(fields.stream().map(StateField::owner).distinct().toList(), Set.of(), check, place);

@@ -293,7 +293,7 @@ final class StateSurvey implements LiveState.Survey {
             }
             // Report no findings if another reference to the object restores it with all its properties.
             boolean restoredElsewhere = known != null || (kept.contains(target) && !(depth == 0 && value == initial));
-            Consumer<String> changes = restoredElsewhere ? finding -> {} : report;
+            Consumer<String> changes = restoredElsewhere ? _ -> {} : report;
             Note note = live.note(shape, value, held, unwrapped, initial, depth == 0, changes);
             if (container && known == null && purpose != Purpose.ROLLBACK && !FieldNotes.hasPlainKeys(shape)) {
                 ValueNotes.checkKeys(

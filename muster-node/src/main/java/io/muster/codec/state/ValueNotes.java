@@ -187,7 +187,7 @@ final class ValueNotes {
     /** Returns whether a collection can be searched for null. */
     private static boolean findsNull(Collection<?> collection) {
         try {
-            var unused = collection.contains(null);
+            var _ = collection.contains(null);
             return true;
         } catch (NullPointerException e) {
             return false;

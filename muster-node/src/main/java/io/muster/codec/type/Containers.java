@@ -56,7 +56,7 @@ public final class Containers {
 
     /** The kind of a declared {@code Stack}. It is not in the table, whose classes all releases can read as tags. */
     @SuppressWarnings("JdkObsolete") // users may declare it
-    public static final Kind<Collection<Object>> STACK = Kind.of(c -> new Stack<>(), Trait.ORDERED);
+    public static final Kind<Collection<Object>> STACK = Kind.of(_ -> new Stack<>(), Trait.ORDERED);
 
     /**
      * Caches whether a collection class is modifiable; false for {@code List.of()} and the like, whose instances may be
@@ -149,48 +149,48 @@ public final class Containers {
 
     @SuppressWarnings("JdkObsolete") // users may declare them
     private static void lists() {
-        Kind<Collection<Object>> list = Kind.of(c -> new ArrayList<>(), Trait.ORDERED);
+        Kind<Collection<Object>> list = Kind.of(_ -> new ArrayList<>(), Trait.ORDERED);
         collection(list, List.class, ArrayList.class, SequencedCollection.class);
-        collection(Kind.of(c -> new ArrayList<>()), Collection.class);
-        collection(Kind.of(c -> new LinkedList<>(), Trait.ORDERED), LinkedList.class);
-        collection(Kind.of(c -> new Vector<>(), Trait.ORDERED), Vector.class);
-        collection(Kind.of(c -> new CopyOnWriteArrayList<>(), Trait.ORDERED), CopyOnWriteArrayList.class);
+        collection(Kind.of(_ -> new ArrayList<>()), Collection.class);
+        collection(Kind.of(_ -> new LinkedList<>(), Trait.ORDERED), LinkedList.class);
+        collection(Kind.of(_ -> new Vector<>(), Trait.ORDERED), Vector.class);
+        collection(Kind.of(_ -> new CopyOnWriteArrayList<>(), Trait.ORDERED), CopyOnWriteArrayList.class);
         collection(
-                Kind.of(c -> new ArrayDeque<>(), Trait.ORDERED, Trait.NO_NULLS),
+                Kind.of(_ -> new ArrayDeque<>(), Trait.ORDERED, Trait.NO_NULLS),
                 ArrayDeque.class,
                 Deque.class,
                 Queue.class);
         collection(
-                Kind.of(c -> new ConcurrentLinkedQueue<>(), Trait.ORDERED, Trait.NO_NULLS),
+                Kind.of(_ -> new ConcurrentLinkedQueue<>(), Trait.ORDERED, Trait.NO_NULLS),
                 ConcurrentLinkedQueue.class);
         collection(
-                Kind.of(c -> new ConcurrentLinkedDeque<>(), Trait.ORDERED, Trait.NO_NULLS),
+                Kind.of(_ -> new ConcurrentLinkedDeque<>(), Trait.ORDERED, Trait.NO_NULLS),
                 ConcurrentLinkedDeque.class);
         // The iteration order of a heap depends on its history, so the digest ignores it.
         collection(Kind.of(PriorityQueue::new, Trait.SORTED, Trait.NO_NULLS), PriorityQueue.class);
     }
 
     private static void sets() {
-        collection(Kind.of(c -> new LinkedHashSet<>()), Set.class);
-        collection(Kind.of(c -> new LinkedHashSet<>(), Trait.ORDERED), LinkedHashSet.class, SequencedSet.class);
-        collection(Kind.of(c -> new HashSet<>()), HashSet.class);
+        collection(Kind.of(_ -> new LinkedHashSet<>()), Set.class);
+        collection(Kind.of(_ -> new LinkedHashSet<>(), Trait.ORDERED), LinkedHashSet.class, SequencedSet.class);
+        collection(Kind.of(_ -> new HashSet<>()), HashSet.class);
         collection(
                 Kind.of(TreeSet::new, Trait.ORDERED, Trait.SORTED), TreeSet.class, SortedSet.class, NavigableSet.class);
         collection(
                 Kind.of(ConcurrentSkipListSet::new, Trait.ORDERED, Trait.SORTED, Trait.NO_NULLS),
                 ConcurrentSkipListSet.class);
-        collection(Kind.of(c -> new CopyOnWriteArraySet<>()), CopyOnWriteArraySet.class);
+        collection(Kind.of(_ -> new CopyOnWriteArraySet<>()), CopyOnWriteArraySet.class);
     }
 
     @SuppressWarnings("JdkObsolete") // users may declare it
     private static void maps() {
-        map(Kind.of(c -> new LinkedHashMap<>()), Map.class);
-        map(Kind.of(c -> new LinkedHashMap<>(), Trait.ORDERED), LinkedHashMap.class, SequencedMap.class);
-        map(Kind.of(c -> new HashMap<>()), HashMap.class);
-        map(Kind.of(c -> new LargeMap<>()), LargeMap.class);
+        map(Kind.of(_ -> new LinkedHashMap<>()), Map.class);
+        map(Kind.of(_ -> new LinkedHashMap<>(), Trait.ORDERED), LinkedHashMap.class, SequencedMap.class);
+        map(Kind.of(_ -> new HashMap<>()), HashMap.class);
+        map(Kind.of(_ -> new LargeMap<>()), LargeMap.class);
         map(Kind.of(TreeMap::new, Trait.ORDERED, Trait.SORTED), TreeMap.class, SortedMap.class, NavigableMap.class);
-        map(Kind.of(c -> new Hashtable<>(), Trait.NO_NULLS), Hashtable.class);
-        map(Kind.of(c -> new ConcurrentHashMap<>(), Trait.NO_NULLS), ConcurrentHashMap.class, ConcurrentMap.class);
+        map(Kind.of(_ -> new Hashtable<>(), Trait.NO_NULLS), Hashtable.class);
+        map(Kind.of(_ -> new ConcurrentHashMap<>(), Trait.NO_NULLS), ConcurrentHashMap.class, ConcurrentMap.class);
         map(
                 Kind.of(ConcurrentSkipListMap::new, Trait.ORDERED, Trait.SORTED, Trait.NO_NULLS),
                 ConcurrentSkipListMap.class,

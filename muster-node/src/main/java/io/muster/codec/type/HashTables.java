@@ -101,7 +101,7 @@ public final class HashTables {
                 // Only the compute methods leave a table this full. They insert at the start of a bucket, so go in
                 // reverse.
                 List<Object> keys = new ArrayList<>(content.keySet());
-                keys.reversed().forEach(key -> target.computeIfAbsent(key, absent -> ""));
+                keys.reversed().forEach(key -> target.computeIfAbsent(key, _ -> ""));
             }
         }
         if (capacity > 0 && target.getClass() == Hashtable.class) {

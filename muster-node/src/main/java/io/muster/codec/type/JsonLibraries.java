@@ -147,8 +147,8 @@ public final class JsonLibraries {
         Method create = providers.getMethod("createReader", Reader.class);
         Method read = create.getReturnType().getMethod("readValue");
         return new Binding(
-                (value, type) -> value.toString(),
-                (json, type) -> declared.cast(call(read, call(create, provider, new StringReader(json)))));
+                (value, _) -> value.toString(),
+                (json, _) -> declared.cast(call(read, call(create, provider, new StringReader(json)))));
     }
 
     private static JsonBinding jsonb(Class<?> builder, boolean unlimited) throws Exception {
@@ -257,7 +257,7 @@ public final class JsonLibraries {
         Object decimals = features.getField("USE_BIG_DECIMAL_FOR_FLOATS").get(null);
         Object exact = call(readers.getMethod("with", features), reader, decimals);
         Method read = readers.getMethod("readTree", String.class);
-        JsonBinding binding = new Binding((value, type) -> value.toString(), (json, type) -> TypeVariables.erasure(type)
+        JsonBinding binding = new Binding((value, _) -> value.toString(), (json, type) -> TypeVariables.erasure(type)
                 .cast(call(read, fitsDoubles(JsonText.parseState(json)) ? reader : exact, json)));
         made.put(node, binding);
         return binding;

@@ -113,7 +113,7 @@ public final class Losses implements AutoCloseable {
     /** Restores the state from before a failed write. Lost elements are only logged, because no file keeps them. */
     @SuppressWarnings("try") // the recording is discarded
     public static void undo(Runnable restore) {
-        try (Losses unused = observe()) {
+        try (Losses _ = observe()) {
             restore.run();
         }
     }

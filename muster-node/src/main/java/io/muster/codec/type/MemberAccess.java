@@ -215,7 +215,7 @@ public final class MemberAccess {
     /** Returns a factory that calls a handle without parameters. */
     public static Factory factory(MethodHandle handle) {
         MethodHandle make = handle.asType(MethodType.genericMethodType(0));
-        return arguments -> {
+        return _ -> {
             try {
                 return (Object) make.invokeExact();
             } catch (Throwable e) {

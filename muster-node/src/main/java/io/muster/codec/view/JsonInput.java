@@ -70,7 +70,7 @@ final class JsonInput {
                 Collection<Object> made = ValueTypes.collection(typed.type(), all.missing(), all.declared());
                 yield filled(all.declared().isInstance(made) ? made : all.missing(), all, typed.tree(), path);
             }
-            case JsonLikeShape any -> checked(path, () -> Objects.requireNonNull(withDoubles(typed)));
+            case JsonLikeShape _ -> checked(path, () -> Objects.requireNonNull(withDoubles(typed)));
             default -> value(shape, typed.tree(), path);
         };
     }
@@ -112,7 +112,7 @@ final class JsonInput {
             }
             case CollectionShape collection -> filled(collection.missing(), collection, tree, path);
             case MapShape map -> entries(map, map.missing(), tree, path);
-            case PropertiesShape properties -> entries(PropertiesShape.ENTRIES, new Properties(), tree, path);
+            case PropertiesShape _ -> entries(PropertiesShape.ENTRIES, new Properties(), tree, path);
             case JsonShape json -> {
                 refuseMasks(new Masks(json.sensitiveMembers()), tree, path);
                 Object made = checked(path, () -> json.value(tree));
@@ -123,7 +123,7 @@ final class JsonInput {
                 }
                 yield made;
             }
-            case JsonLikeShape any -> checked(path, () -> Objects.requireNonNull(withDoubles(tree)));
+            case JsonLikeShape _ -> checked(path, () -> Objects.requireNonNull(withDoubles(tree)));
             case ValueCodecShape foreign -> {
                 if (!(tree instanceof String text) || text.equals(Excerpt.OPAQUE)) {
                     throw expected(path, "a string with the bytes of its ValueCodec", tree);
@@ -342,10 +342,10 @@ final class JsonInput {
         String found =
                 switch (tree) {
                     case null -> "null";
-                    case Map<?, ?> object -> "an object";
-                    case List<?> array -> "an array";
-                    case String text -> "a string";
-                    case Number number -> "a number";
+                    case Map<?, ?> _ -> "an object";
+                    case List<?> _ -> "an array";
+                    case String _ -> "a string";
+                    case Number _ -> "a number";
                     default -> "a boolean";
                 };
         return new IllegalArgumentException(path + ": expected " + what + ", found " + found + ". Correct the value");

@@ -34,7 +34,7 @@ public record ListMerge(List<LineOutcome> outcomes, int retained, List<Integer> 
         Map<Object, Integer> counts = new HashMap<>();
         elements.forEach(element -> counts.put(element.content, 0));
         for (int i = 0; i < size; i++) {
-            counts.computeIfPresent(present.apply(i), (content, count) -> count + 1);
+            counts.computeIfPresent(present.apply(i), (_, count) -> count + 1);
         }
         List<LineOutcome> outcomes = new ArrayList<>();
         List<Integer> indexes = new ArrayList<>();

@@ -223,7 +223,7 @@ public final class SensitiveValues {
     private void addTexts(Object value, boolean whole) {
         switch (value) {
             // A mask for one of the two words would tell which it is.
-            case Boolean flag -> found.addAll(List.of("true", "false"));
+            case Boolean _ -> found.addAll(List.of("true", "false"));
             case char[] characters -> found.add(new String(characters));
             case byte[] bytes -> {
                 found.add(JsonScalars.show(bytes).toString());

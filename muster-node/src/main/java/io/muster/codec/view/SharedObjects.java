@@ -34,7 +34,7 @@ public final class SharedObjects {
     public static SharedObjects of(List<StateObject> beans) {
         SharedObjects found = new SharedObjects();
         Search search = found.new Search();
-        beans.forEach(bean -> bean.fields().forEach((name, field) -> search.from(field, bean.holdsInitial(field))));
+        beans.forEach(bean -> bean.fields().forEach((_, field) -> search.from(field, bean.holdsInitial(field))));
         return found;
     }
 
@@ -91,7 +91,7 @@ public final class SharedObjects {
         }
 
         private boolean isImmutable(Shape<?> shape) {
-            return immutable.computeIfAbsent(shape, unused -> shape.immutable(new HashSet<>()));
+            return immutable.computeIfAbsent(shape, _ -> shape.immutable(new HashSet<>()));
         }
 
         @Override

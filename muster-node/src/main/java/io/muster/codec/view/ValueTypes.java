@@ -41,10 +41,10 @@ final class ValueTypes {
     static @Nullable String ofNumber(@Nullable Object value) {
         return switch (value) {
             case Long number when number == number.intValue() -> "long";
-            case Float number -> "float";
+            case Float _ -> "float";
             case Double number when !Double.isFinite(number) -> "double";
-            case BigDecimal number -> "BigDecimal";
-            case BigInteger number -> "BigInteger";
+            case BigDecimal _ -> "BigDecimal";
+            case BigInteger _ -> "BigInteger";
             case null, default -> null;
         };
     }

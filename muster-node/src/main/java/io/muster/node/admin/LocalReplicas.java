@@ -35,7 +35,7 @@ final class LocalReplicas implements ReplicaAccess {
     public ClusterStatus boundedStatus(String name) {
         LocalGroup group = parts.table().require(name);
         GroupStateMachine.Digest digest = digests.computeIfAbsent(
-                        group.state(), state -> new BoundedDigest(parts.environment()::nanoTime))
+                        group.state(), _ -> new BoundedDigest(parts.environment()::nanoTime))
                 .of(group.state());
         return parts.view()
                 .status(

@@ -173,7 +173,7 @@ public final class ShardMover {
                 shard,
                 timeout,
                 report -> key == 0 ? present != 0 && report.leader() != present : report.leader() == key,
-                report -> AdminRequest.leader(key));
+                _ -> AdminRequest.leader(key));
     }
 
     /**

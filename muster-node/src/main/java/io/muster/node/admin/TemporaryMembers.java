@@ -127,7 +127,7 @@ public final class TemporaryMembers {
                         .toList();
         silentSince.keySet().retainAll(silent);
         for (String id : silent) {
-            long since = silentSince.computeIfAbsent(id, first -> host.nanoTime());
+            long since = silentSince.computeIfAbsent(id, _ -> host.nanoTime());
             if (leads && now - since >= SILENT_TIMEOUTS * election.toNanos()) {
                 silentSince.remove(id);
                 String refusal = remove(id);

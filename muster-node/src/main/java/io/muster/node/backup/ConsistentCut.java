@@ -39,7 +39,7 @@ final class ConsistentCut {
         // Everything that can take long comes before the pause.
         await(forAll(GroupSnapshot::prepare), call.now() + call.remaining().toNanos());
         if (groups.size() == 1) {
-            var unused = forAll(group -> group.capture(Capture.CURRENT));
+            var _ = forAll(group -> group.capture(Capture.CURRENT));
             return;
         }
         long end = call.now() + pause.toNanos();

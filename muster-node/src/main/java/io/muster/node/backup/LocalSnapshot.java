@@ -74,7 +74,7 @@ final class LocalSnapshot implements GroupSnapshot {
                 SystemThreads.asSystem(() -> new CallFuture<>(call.parts().environment())),
                 call.now() + timeout.toNanos());
         call.offer(read);
-        return read.mayRun.thenApply(confirmed -> read.commitIndex);
+        return read.mayRun.thenApply(_ -> read.commitIndex);
     }
 
     @Override

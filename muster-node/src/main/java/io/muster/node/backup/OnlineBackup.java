@@ -57,8 +57,8 @@ public final class OnlineBackup {
         }
         LocalSnapshot snapshot = new LocalSnapshot(call, group);
         try {
-            var unusedReady = snapshot.prepare();
-            var unusedRequested = snapshot.capture(Capture.CURRENT);
+            var _ = snapshot.prepare();
+            var _ = snapshot.capture(Capture.CURRENT);
             while (snapshot.poll() == null) {
                 call.pause("the snapshot of group '" + name + "' was not complete");
             }

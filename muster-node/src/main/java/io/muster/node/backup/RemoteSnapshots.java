@@ -51,7 +51,7 @@ public final class RemoteSnapshots {
         BackupRequest request = new BackupRequest(BackupRequest.PAUSE, attempt, 0, length.toMillis());
         for (MemberInfo member : parts.context().knownMembers().members().values()) {
             if (!member.id().equals(parts.config().node().id())) {
-                var unused = send(member.id(), request, WritePauses.LONGEST);
+                var _ = send(member.id(), request, WritePauses.LONGEST);
             }
         }
     }
@@ -174,8 +174,8 @@ public final class RemoteSnapshots {
         @Override
         public void close() {
             if (prepared != null) {
-                var unused = prepared.whenComplete((answer, failure) -> {
-                    var unusedAnswer = ask(BackupRequest.CLOSE, 0, TIMEOUT);
+                var _ = prepared.whenComplete((_, _) -> {
+                    var _ = ask(BackupRequest.CLOSE, 0, TIMEOUT);
                 });
             }
         }

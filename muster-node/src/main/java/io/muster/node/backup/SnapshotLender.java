@@ -96,7 +96,7 @@ public final class SnapshotLender {
         switch (request.operation()) {
             case BackupRequest.COMMIT_INDEX ->
                 forward(loan.snapshot.commitIndex(Duration.ofMillis(number)).thenApply(index -> encode(index)), answer);
-            case BackupRequest.CAPTURE -> forward(loan.snapshot.capture(number).thenApply(done -> NOTHING), answer);
+            case BackupRequest.CAPTURE -> forward(loan.snapshot.capture(number).thenApply(_ -> NOTHING), answer);
             case BackupRequest.DESCRIBE -> forward(loan.description, answer);
             case BackupRequest.READ -> {
                 keepAll(key.attempt);
@@ -119,7 +119,7 @@ public final class SnapshotLender {
     }
 
     private static void forward(CompletableFuture<byte[]> from, CompletableFuture<byte[]> to) {
-        var unused = from.whenComplete((bytes, failure) -> {
+        var _ = from.whenComplete((bytes, failure) -> {
             if (failure == null) {
                 to.complete(bytes);
             } else {
@@ -152,18 +152,18 @@ public final class SnapshotLender {
         try {
             CompletableFuture<?> ready = loan.snapshot.prepare();
             if (request.operation() == BackupRequest.OPEN) {
-                var unused = loan.snapshot.capture(Capture.CURRENT);
+                var _ = loan.snapshot.capture(Capture.CURRENT);
                 forward(loan.description, answer);
             } else {
-                forward(ready.thenApply(done -> NOTHING), answer);
+                forward(ready.thenApply(_ -> NOTHING), answer);
             }
         } catch (RuntimeException e) {
             end(key, loan);
             throw e;
         }
         Repeater repeater = host.system().repeater("muster-backup");
-        var unusedStored = loan.snapshot.stored().whenComplete((stored, failure) -> repeater.wake());
-        var unusedClosed = loan.closed.thenRun(repeater::wake);
+        var _ = loan.snapshot.stored().whenComplete((_, _) -> repeater.wake());
+        var _ = loan.closed.thenRun(repeater::wake);
         repeater.start(() -> keep(key, loan));
     }
 

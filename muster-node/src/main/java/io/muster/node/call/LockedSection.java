@@ -125,7 +125,7 @@ public final class LockedSection {
                 sent = CompletableFuture.failedFuture(e);
             }
             // The caller's stages must not run on an applier.
-            var unused = sent.whenCompleteAsync(
+            var _ = sent.whenCompleteAsync(
                     (value, failure) -> {
                         if (failure == null) {
                             complete(value);

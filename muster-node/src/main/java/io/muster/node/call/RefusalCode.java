@@ -126,7 +126,7 @@ public enum RefusalCode {
     /** Returns the code of a refusal that this node has created. */
     public static RefusalCode of(MusterException refusal) {
         return switch (refusal) {
-            case UnknownCommandException unknown -> UNKNOWN_COMMAND;
+            case UnknownCommandException _ -> UNKNOWN_COMMAND;
             case OverloadedException full ->
                 switch (RefusalKind.of(full)) {
                     case FORWARDED -> FORWARDED_FULL;

@@ -228,8 +228,8 @@ public final class GroupHandle implements Group {
         String traceParent = span == null ? null : metrics.telemetry().announcement(span);
         Submitted call = send(command, options, entry, named, traceParent);
         if (span != null) {
-            var unused = call.future.whenComplete(
-                    (result, failure) -> span.end(failure == null ? null : failure.getMessage()));
+            var _ = call.future.whenComplete(
+                    (_, failure) -> span.end(failure == null ? null : failure.getMessage()));
         }
         return call;
     }

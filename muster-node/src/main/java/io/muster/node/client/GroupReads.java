@@ -419,7 +419,7 @@ public final class GroupReads {
             }
             // The stage is added before the loop knows the call, so that the query never runs on this thread.
             CallFuture<Boolean> mayRun = new CallFuture<>(environment);
-            CompletableFuture<Boolean> unused = mayRun.whenComplete((may, failure) -> {
+            CompletableFuture<Boolean> unused = mayRun.whenComplete((_, failure) -> {
                 admission.leave(0);
                 if (failure == null) {
                     finish(reading, result, false);
@@ -474,7 +474,7 @@ public final class GroupReads {
         } catch (MusterException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return applied.whenComplete((done, failure) -> admission.leave(0)).handle((done, failure) -> {
+        return applied.whenComplete((_, _) -> admission.leave(0)).handle((_, failure) -> {
             if (failure == null) {
                 return state.applied();
             }

@@ -194,7 +194,7 @@ public final class Readiness {
         return lostInThisRun
                 && report.leader() != 0
                 && report.members().electorate().voters().size() < FAULT_TOLERANT_VOTERS
-                && now - shortSince.computeIfAbsent(state, shard -> now) < REPLACEMENT_WAIT.toNanos();
+                && now - shortSince.computeIfAbsent(state, _ -> now) < REPLACEMENT_WAIT.toNanos();
     }
 
     private @Nullable Reason ofClient(PublishedStatus seen, boolean quorum) {

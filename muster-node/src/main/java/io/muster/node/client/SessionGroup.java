@@ -141,7 +141,7 @@ final class SessionGroup implements Group {
         }
         return query instanceof RecordingQuery<T> recording
                 ? router.read(options, seen, recording.query, index -> recording.index = index, local)
-                : router.read(options, seen, query, index -> {}, local);
+                : router.read(options, seen, query, _ -> {}, local);
     }
 
     @Override

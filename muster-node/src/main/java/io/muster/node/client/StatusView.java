@@ -132,7 +132,7 @@ public final class StatusView {
 
     /** Returns the reachable members, including this node if it is a member. */
     List<Member> inContact(PublishedStatus seen, long now) {
-        return members(seen.status(), membership(seen), key -> false, labels()::of, now).stream()
+        return members(seen.status(), membership(seen), _ -> false, labels()::of, now).stream()
                 .filter(member -> member.state() != Member.State.UNREACHABLE)
                 .toList();
     }

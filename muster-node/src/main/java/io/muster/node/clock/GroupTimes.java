@@ -83,7 +83,7 @@ public final class GroupTimes {
     }
 
     public void accept() {
-        groups.replaceAll((group, known) -> new Ahead(known.logMillis, true));
+        groups.replaceAll((_, known) -> new Ahead(known.logMillis, true));
     }
 
     public Map<String, Long> unaccepted() {

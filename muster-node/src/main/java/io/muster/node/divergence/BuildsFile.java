@@ -59,7 +59,7 @@ public final class BuildsFile {
 
     /** Returns the build history of a group. None is stored for a group created at run time. */
     public synchronized ReplicaBuilds of(int group) {
-        return group < 0 ? ReplicaBuilds.none() : groups.computeIfAbsent(group, any -> new ReplicaBuilds(this::save));
+        return group < 0 ? ReplicaBuilds.none() : groups.computeIfAbsent(group, _ -> new ReplicaBuilds(this::save));
     }
 
     /** Forgets the history of a group that has ended, so that its successor inherits no dispute. */

@@ -73,7 +73,7 @@ final class CheckpointExchange {
                 || (reports.size() >= Membership.MEMBERS_MAX && !reports.containsKey(peer))) {
             return false;
         }
-        TreeMap<Long, Checkpoint> latest = reports.computeIfAbsent(peer, key -> new TreeMap<>());
+        TreeMap<Long, Checkpoint> latest = reports.computeIfAbsent(peer, _ -> new TreeMap<>());
         if (sameBuild != rollout.runsSameBuild(peer)) {
             latest.clear();
         }

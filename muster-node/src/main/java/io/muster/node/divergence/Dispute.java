@@ -72,7 +72,7 @@ final class Dispute {
 
     /** Records the comparison of two checkpoints at one index. */
     void onCompared(long key, Checkpoint mine, Checkpoint theirs) {
-        Relation peer = peers.computeIfAbsent(key, any -> new Relation());
+        Relation peer = peers.computeIfAbsent(key, _ -> new Relation());
         boolean ofStates = mine.state() != null && theirs.state() != null;
         if (mine.index() < (ofStates ? peer.statesComparedAt : peer.comparedAt) || !rollout.runsSameBuild(key)) {
             return;

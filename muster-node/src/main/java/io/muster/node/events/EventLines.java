@@ -96,15 +96,15 @@ final class EventLines {
         String node = "node " + event.node();
         String group = "group " + event.group();
         return switch (event) {
-            case ClusterEvent.LeaderElected e -> node + " leads " + group;
-            case ClusterEvent.LeadershipAcquired e -> node + " has committed its first entry as the leader of " + group;
-            case ClusterEvent.LeadershipLost e -> node + " no longer leads " + group;
-            case ClusterEvent.MemberJoined e -> node + " of " + group + " is reachable";
-            case ClusterEvent.MemberSuspected e -> node + " of " + group + " does not answer";
-            case ClusterEvent.MemberLeft e -> node + " has left " + group;
-            case ClusterEvent.QuorumLost e -> node + " has lost the quorum of " + group;
-            case ClusterEvent.QuorumRegained e -> node + " has regained the quorum of " + group;
-            case ClusterEvent.NodeReady e -> node + " is ready for " + group;
+            case ClusterEvent.LeaderElected _ -> node + " leads " + group;
+            case ClusterEvent.LeadershipAcquired _ -> node + " has committed its first entry as the leader of " + group;
+            case ClusterEvent.LeadershipLost _ -> node + " no longer leads " + group;
+            case ClusterEvent.MemberJoined _ -> node + " of " + group + " is reachable";
+            case ClusterEvent.MemberSuspected _ -> node + " of " + group + " does not answer";
+            case ClusterEvent.MemberLeft _ -> node + " has left " + group;
+            case ClusterEvent.QuorumLost _ -> node + " has lost the quorum of " + group;
+            case ClusterEvent.QuorumRegained _ -> node + " has regained the quorum of " + group;
+            case ClusterEvent.NodeReady _ -> node + " is ready for " + group;
             case ClusterEvent.NodeNotReady e -> node + " is not ready for " + group + ": " + e.reason();
             case ClusterEvent.ConfigurationChanged e ->
                 group + " has the voters " + e.voters() + " and the learners " + e.learners();

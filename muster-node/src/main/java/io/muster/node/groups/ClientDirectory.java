@@ -168,7 +168,7 @@ public final class ClientDirectory {
         // A deposed leader stops reporting within an election timeout. Outdated reports that go on for longer show that
         // the log has gone back.
         long now = node.environment().nanoTime();
-        Older older = olderSince.merge(id, new Older(now, now), (known, next) -> known.until(now, 3 * periodNanos));
+        Older older = olderSince.merge(id, new Older(now, now), (known, _) -> known.until(now, 3 * periodNanos));
         if (older.last - older.first > 9 * periodNanos) {
             regression = shorterLog(group);
         }
@@ -187,7 +187,7 @@ public final class ClientDirectory {
 
         node.loop()
                 .applier(id)
-                .offer(new ApplyTask.Run(id, group.state(), progress -> StateCopies.passed(group.state(), index)));
+                .offer(new ApplyTask.Run(id, group.state(), _ -> StateCopies.passed(group.state(), index)));
     }
 
     /** Returns how this client has found that a leader's log went back in time, or null if it has not. */

@@ -85,7 +85,7 @@ public final class GenerationChanges {
         Runnable then = () -> halt.accept(
                 new ServiceException(NodeCodes.GROUP_SUPERSEDED, ServiceException.Reason.UNAVAILABLE, text));
         int id = group.driver().id();
-        return now ->
+        return _ ->
                 node.loop().log().offer(new LogTask.Change(() -> SupersededLogs.mark(storage.log(), id, term), then));
     }
 

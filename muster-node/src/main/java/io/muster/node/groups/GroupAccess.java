@@ -143,7 +143,7 @@ public class GroupAccess {
 
     /** Runs a task on the applier, also while the group is stopped. Returns false if the node is stopping. */
     public boolean onApplier(Runnable task) {
-        return access.loop().applier(id()).offer(new ApplyTask.Run(id(), state(), progress -> task.run()));
+        return access.loop().applier(id()).offer(new ApplyTask.Run(id(), state(), _ -> task.run()));
     }
 
     /** Returns whether the applier is in one of this group's writes. */
@@ -207,6 +207,6 @@ public class GroupAccess {
         if (!onLoop(() -> local.driver().capture(capture))) {
             capture.miss();
         }
-        return capture.stored().whenComplete((stored, failure) -> capture.release());
+        return capture.stored().whenComplete((_, _) -> capture.release());
     }
 }

@@ -257,7 +257,7 @@ public final class GroupReconciler {
             try {
                 CommandHandler made = kind.get();
                 // Test digest() on this thread first, because a failure on the event loop would halt the node.
-                long unused = made.digest();
+                long _ = made.digest();
                 handlers.put(each.getKey(), made);
             } catch (Throwable e) {
                 // No failure may keep the other groups of this batch from starting.
@@ -417,7 +417,7 @@ public final class GroupReconciler {
                 created.configured.index(),
                 created.members.toArray());
         // The result is ignored, because a lost report is repeated.
-        var unused = catalogGroup.handle().writeAsync(order, Duration.ofNanos(timeoutNanos));
+        var _ = catalogGroup.handle().writeAsync(order, Duration.ofNanos(timeoutNanos));
     }
 
     private void stop(CreatedGroup created, LocalGroup localGroup) {
@@ -468,7 +468,7 @@ public final class GroupReconciler {
             if (!adminRequest.changes().isEmpty()) {
                 differ.add(created.name);
                 if (misaligned.contains(created.name)) {
-                    localGroup.driver().coordinator().ask(adminRequest, refusal -> {});
+                    localGroup.driver().coordinator().ask(adminRequest, _ -> {});
                 }
             }
         }

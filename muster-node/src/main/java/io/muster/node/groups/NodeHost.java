@@ -134,7 +134,7 @@ public final class NodeHost implements Host {
                 return NodeHost.this.start(name, task);
             }
             Thread thread = SystemThreads.newThread(name, withClassLoader(task));
-            thread.setUncaughtExceptionHandler((ended, failure) -> logFailure(name, failure));
+            thread.setUncaughtExceptionHandler((_, failure) -> logFailure(name, failure));
             thread.start();
             return thread;
         }

@@ -160,7 +160,7 @@ final class Archiver {
         }
         if (page == null && next <= goal) {
             page = log.read(next, goal);
-            var unused = page == null ? null : page.thenRun(wake);
+            var _ = page == null ? null : page.thenRun(wake);
         }
     }
 

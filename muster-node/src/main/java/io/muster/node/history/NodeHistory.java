@@ -154,7 +154,7 @@ public final class NodeHistory implements History {
     @Override
     public CompletableFuture<Boolean> erase() {
         erasures.incrementAndGet();
-        return retention.erase().whenComplete((done, failure) -> erasures.incrementAndGet());
+        return retention.erase().whenComplete((_, _) -> erasures.incrementAndGet());
     }
 
     private <T> T run(Semaphore slots, Duration timeout, Function<Allowance, T> work) {

@@ -50,7 +50,7 @@ final class Rebuild {
 
     // The release of the wanted moment if it is not this build, and the test of the writes that both apply alike.
     private ReleaseTracker.@Nullable StandIn standIn;
-    private Predicate<String> unchanged = write -> true;
+    private Predicate<String> unchanged = _ -> true;
 
     Rebuild(
             Timeline timeline,

@@ -36,7 +36,7 @@ record ForwardedWrites(
                             propose.payload(),
                             deadline,
                             at -> proceed(call, propose, at),
-                            (refusal, at) -> answers.refuse(call, refusal)),
+                            (refusal, _) -> answers.refuse(call, refusal)),
                     now);
         }
     }

@@ -97,7 +97,7 @@ public final class GroupDriver {
     private ReplicaSteps steps;
     private volatile StatusPublisher publisher;
 
-    private volatile CompactionHold hold = (mark, retain) -> retain;
+    private volatile CompactionHold hold = (_, retain) -> retain;
 
     private long now;
     private boolean changed = true;
@@ -406,7 +406,7 @@ public final class GroupDriver {
                 step(new Input.SnapshotTaken(taken.mark, hold.retain(taken.mark, taken.retain)));
             case LoopEvent.SnapshotFetched fetched -> step(new Input.SnapshotFetched(fetched.mark));
             // A tick makes a leader announce its commit index, even if the tick number has not advanced.
-            case LoopEvent.CommitAwaited awaited -> step(new Input.Tick(outlets.tick()));
+            case LoopEvent.CommitAwaited _ -> step(new Input.Tick(outlets.tick()));
             case LoopEvent.ToPeer message -> stateTraffic.sendCheck(message);
             case LoopEvent.Applied applied -> {
                 step(new Input.Applied(applied.index));
@@ -435,7 +435,7 @@ public final class GroupDriver {
             case Call.SnapshotAsk ask -> stateTraffic.onSnapshotRequest(peer, ask, leadership.leads(), steps.frozen());
             case Call.SnapshotPiece piece -> outlets.chunks().offer(new SnapshotTask.Arrived(peer, piece));
             case Call.SnapshotHeld held -> outlets.snapshotWorker().offer(new SnapshotTask.Held(peer, held));
-            case DirectCall direct -> throw new IllegalArgumentException("a direct call belongs to no group");
+            case DirectCall _ -> throw new IllegalArgumentException("a direct call belongs to no group");
         }
     }
 

@@ -324,7 +324,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     /** Fails all pending calls and closes the connections, so that peers notice the stop at once. */
     @Override
     public void close() {
-        events.close(event -> {});
+        events.close(_ -> {});
         groups.forEach(group -> group.close(supervisor::closing));
         requests.close(this::refuse);
         router.close();
@@ -335,7 +335,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         switch (request) {
             case WriteCall call -> call.fail(supervisor.closing(call.id));
             case ReadCall call -> call.mayRun.settleFailure(supervisor.closing(null));
-            case LoopRequest.Run run -> {}
+            case LoopRequest.Run _ -> {}
         }
     }
 

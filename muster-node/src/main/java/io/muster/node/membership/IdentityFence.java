@@ -63,11 +63,11 @@ public final class IdentityFence {
      */
     public boolean accepts(Message message) {
         return switch (message) {
-            case Message.Append append -> true;
-            case Message.Heartbeat heartbeat -> true;
-            case Message.SnapshotOffer offer -> true;
-            case Message.ReadIndexReply reply -> true;
-            case Message.Vote vote -> true;
+            case Message.Append _ -> true;
+            case Message.Heartbeat _ -> true;
+            case Message.SnapshotOffer _ -> true;
+            case Message.ReadIndexReply _ -> true;
+            case Message.Vote _ -> true;
             case Message.AppendReply reply -> isTrusted(reply.from());
             case Message.HeartbeatReply reply -> isTrusted(reply.from());
             case Message.VoteReply reply -> isTrusted(reply.from());

@@ -43,7 +43,7 @@ public final class LeaderPlacement {
     private final LogStallDetector stallDetector = new LogStallDetector();
     private final SlowDiskDetector slowDisk = new SlowDiskDetector(peer -> peers().mayLead(peer));
     private boolean leads;
-    private LongFunction<ReplicaStanding> standings = key -> ReplicaStanding.SERVING;
+    private LongFunction<ReplicaStanding> standings = _ -> ReplicaStanding.SERVING;
     // The term in which this node began to transfer its leadership, or 0 if it has not.
     private long transferTerm;
     // The voter that was last asked to take over leadership because this node's disk is full, or 0.
@@ -95,7 +95,7 @@ public final class LeaderPlacement {
         Optional<Long> target = best(
                 seen,
                 candidates(seen).filter(peer -> wanted.test(standings.apply(peer.peer())) && node.alive(peer.peer())));
-        target.ifPresent(key -> submit(key, refusal -> {}));
+        target.ifPresent(key -> submit(key, _ -> {}));
         return target.isPresent();
     }
 
@@ -126,7 +126,7 @@ public final class LeaderPlacement {
      */
     public void stepAside(Status seen) {
         if (leads && seen.successor() == 0) {
-            transfer(0, refusal -> {});
+            transfer(0, _ -> {});
         }
     }
 
@@ -159,9 +159,9 @@ public final class LeaderPlacement {
             rotatedTo = next;
             // Bypasses the check in transfer() that refuses a slow voter: a slow disk is better than a full one.
             if (standings.apply(next).kind() == ReplicaStanding.Kind.SLOW) {
-                submit(next, refusal -> {});
+                submit(next, _ -> {});
             } else {
-                transfer(next, refusal -> {});
+                transfer(next, _ -> {});
             }
         }
     }
@@ -180,7 +180,7 @@ public final class LeaderPlacement {
     void maybeYield(Status seen, long now) {
         long preferred = priority.due(seen, now);
         if (preferred != 0) {
-            transfer(preferred, refusal -> {});
+            transfer(preferred, _ -> {});
         }
     }
 
@@ -189,7 +189,7 @@ public final class LeaderPlacement {
      * transfer.
      */
     public void yieldTo(long key) {
-        transfer(key, refusal -> {});
+        transfer(key, _ -> {});
     }
 
     /**

@@ -58,7 +58,7 @@ public final class ClockGuard implements InstantSource {
     private final TrustedClock clock;
     private final Map<Long, Long> offsets = new TreeMap<>();
     private Supplier<? extends Collection<Long>> voters = List::of;
-    private BiPredicate<Long, Call> sender = (peer, call) -> false;
+    private BiPredicate<Long, Call> sender = (_, _) -> false;
     // This node's wall-clock time minus its monotonic time, in milliseconds, or NONE if the difference must be
     // measured again. reference and agreed are also offsets from the monotonic time.
     private long own = NONE;
@@ -127,7 +127,7 @@ public final class ClockGuard implements InstantSource {
         }
         long roundTrip = monotonic() - (call.token() - origin);
         if (!call.response()) {
-            var unused = sender.test(peer, new DirectCall.Clock(call.token(), true, reported()));
+            var _ = sender.test(peer, new DirectCall.Clock(call.token(), true, reported()));
         } else if (roundTrip >= 0 && roundTrip <= Math.max(UPDATE_MILLIS, maxSkew / 3)) {
             // Ignores a late response, such as one delayed by a pause, which would make the peer's clock look slow.
             note(peer, call.millis());
@@ -191,7 +191,7 @@ public final class ClockGuard implements InstantSource {
             queriedAt = now;
             for (long voter : voters.get()) {
                 if (offsets.containsKey(voter)) {
-                    var unused = sender.test(voter, new DirectCall.Clock(origin + now, false, reported()));
+                    var _ = sender.test(voter, new DirectCall.Clock(origin + now, false, reported()));
                 }
             }
         }

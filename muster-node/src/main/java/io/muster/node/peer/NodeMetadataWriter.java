@@ -25,7 +25,7 @@ public final class NodeMetadataWriter {
     private final NodeEnvironment environment;
     private final AtomicBoolean writing = new AtomicBoolean();
     private volatile Runnable whenDurable = () -> {};
-    private volatile Consumer<Throwable> onFailure = failure -> {};
+    private volatile Consumer<Throwable> onFailure = _ -> {};
     private volatile Version newest;
     private volatile long durable;
     // Whether the last write has found the disk full.

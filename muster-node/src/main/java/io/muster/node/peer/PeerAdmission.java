@@ -59,9 +59,9 @@ public final class PeerAdmission implements HandshakePolicy {
     private Supplier<List<String>> addresses = List::of;
     private Supplier<Map<Integer, Long>> established = Map::of;
     private Supplier<Map<Integer, Long>> unused = Map::of;
-    private Consumer<Map<Integer, Long>> unusedElsewhere = terms -> {};
+    private Consumer<Map<Integer, Long>> unusedElsewhere = _ -> {};
     private Map<Integer, Long> places = Map.of();
-    private Function<Map<Integer, Long>, @Nullable String> moved = theirs -> null;
+    private Function<Map<Integer, Long>, @Nullable String> moved = _ -> null;
     private final RemovalNotice removal = new RemovalNotice();
     private final boolean temporary;
     private final Map<Long, String> moves = new TreeMap<>();

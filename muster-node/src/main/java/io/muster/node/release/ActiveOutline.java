@@ -72,7 +72,7 @@ final class ActiveOutline {
     }
 
     private void ask(long active, Runnable wake) {
-        List<Long> members = group.peers(standing -> true);
+        List<Long> members = group.peers(_ -> true);
         answers.keySet().retainAll(members);
         answers.values().removeIf(answer -> answer.isDone() && !ReleaseRequests.hasReplied(answer));
         for (long member : members) {

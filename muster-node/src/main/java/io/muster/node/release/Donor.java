@@ -76,7 +76,7 @@ final class Donor {
 
     private void thaw() {
         if (frozen != null) {
-            var unused = frozen.precopy.thenAccept(precopy -> precopy.ifPresent(group.tasks()::close));
+            var _ = frozen.precopy.thenAccept(precopy -> precopy.ifPresent(group.tasks()::close));
             frozen = null;
         }
     }
@@ -137,7 +137,7 @@ final class Donor {
 
     private void begin(long index, CompletableFuture<List<Payload>> chunks, Runnable wake) {
         sender = new ChunkSender(group, index, ++lastId, chunks);
-        var unused = chunks.whenComplete((made, failure) -> wake.run());
+        var _ = chunks.whenComplete((_, _) -> wake.run());
     }
 
     private CompletableFuture<List<Payload>> encode(Precopy precopy) {

@@ -103,7 +103,7 @@ final class KeyFetch {
         retryAt = group.now() + RETRY_NANOS;
         loading = group.tasks().loadKeys(seal, mark, acceptsLoss);
         group.resume(null, false);
-        var unused = loading.whenComplete((done, failure) -> {
+        var _ = loading.whenComplete((_, failure) -> {
             if (failure != null && group.view().missingKeys() != 0) {
                 LOG.log(
                         Level.WARNING,

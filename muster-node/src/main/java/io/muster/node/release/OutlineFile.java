@@ -75,7 +75,7 @@ public final class OutlineFile {
                 return;
             }
             Unpacker in = new Unpacker(content);
-            var unused = in.bool();
+            var _ = in.bool();
             while (!in.isAtEnd()) {
                 Group group = of(in.integer(1, Integer.MAX_VALUE));
                 group.active = in.integer();
@@ -99,7 +99,7 @@ public final class OutlineFile {
     }
 
     private Group of(int group) {
-        return groups.computeIfAbsent(group, any -> new Group());
+        return groups.computeIfAbsent(group, _ -> new Group());
     }
 
     /** Returns the group's active release as this node last recorded it, or 0. */
@@ -135,7 +135,7 @@ public final class OutlineFile {
         byte[] own = get(group, LAST_BUILD);
         byte[] other = get(group, release);
         if (own == null || other == null) {
-            return write -> false;
+            return _ -> false;
         }
         CodeOutline ofBuild = CodeOutline.decode(own);
         CodeOutline ofRelease = CodeOutline.decode(other);

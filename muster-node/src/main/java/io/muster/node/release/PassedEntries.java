@@ -60,7 +60,7 @@ final class PassedEntries {
         }
         if (page == null && first + entries.size() <= last) {
             page = group.read(first + entries.size(), last);
-            var unused = page.thenRun(wake);
+            var _ = page.thenRun(wake);
         }
         if (page == null && outcomes == null) {
             outcomes = new RecordedOutcomes(group, entries, wake);

@@ -36,7 +36,7 @@ final class RecordedOutcomes {
             long first = entries.get(at).index();
             int count = Math.min(PAGE, entries.size() - at);
             add(at, group.outcomes().read(first, count));
-            for (String member : group.names(group.peers(standing -> true))) {
+            for (String member : group.names(group.peers(_ -> true))) {
                 Asked<byte[]> answer = ReleaseRequests.askOutcomes(group, member, first, count, TIMEOUT);
                 requests.add(new Request(at, answer));
                 var _ = answer.later().thenRun(wake);

@@ -129,7 +129,7 @@ public final class ReleaseCommands {
         ReleaseTasks.Replayed replayed = result(
                 "the writes were not replayed",
                 group.tasks()
-                        .replay(tail.input(agent.outline(), view), agent.keys().cut(), true, wanted, index -> {}));
+                        .replay(tail.input(agent.outline(), view), agent.keys().cut(), true, wanted, _ -> {}));
         List<String> losses = replayed.findings().losses();
         agent.consent().onListed(pending.seal(), losses);
         if (!dryRun) {

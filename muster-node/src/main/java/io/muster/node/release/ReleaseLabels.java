@@ -125,7 +125,7 @@ final class ReleaseLabels {
     }
 
     private void ask(String member, ReleaseLedger.Announcement announced, Runnable wake) {
-        Asked<byte[]> answer = answers.computeIfAbsent(announced, any -> {
+        Asked<byte[]> answer = answers.computeIfAbsent(announced, _ -> {
             Asked<byte[]> sent = ReleaseRequests.askRelease(group, member, -announced.release(), TIMEOUT);
             sent.onAnswer(_ -> wake.run());
             return sent;

@@ -170,7 +170,7 @@ public final class StoredDataCheck {
         try {
             String unknown = code == null ? null : code.unknownPart(command);
             if (code == null) {
-                var unused = handler.showCommand(command);
+                var _ = handler.showCommand(command);
             }
             return unknown == null ? null : "the log has " + unknown + ", which it does not know";
         } catch (CommandRejectedException e) {

@@ -146,6 +146,6 @@ final class TailReplay {
                         crosses || !changed.isEmpty(),
                         found -> found.losses().isEmpty() || group.isForDevelopment(),
                         index -> running = index == 0 ? null : new Running(index, group.now()));
-        var unused = base.whenComplete((chunks, failure) -> wake.run());
+        var _ = base.whenComplete((_, _) -> wake.run());
     }
 }

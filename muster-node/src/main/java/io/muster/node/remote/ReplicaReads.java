@@ -182,7 +182,7 @@ public final class ReplicaReads {
             }
             // Waits for the requested consistency with an empty read. A copy that begins afterwards is at least as
             // recent.
-            var unused = reads.readLocally(options, seen, () -> true);
+            var _ = reads.readLocally(options, seen, () -> true);
             return encode(
                     Objects.requireNonNull(copies.get(group.driver().id())).take(host, options.timeout()));
         } catch (Declined e) {

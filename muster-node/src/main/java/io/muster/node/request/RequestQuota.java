@@ -38,6 +38,6 @@ final class RequestQuota {
 
     synchronized void release(long peer, int bytes) {
         used.computeIfPresent(
-                peer, (key, usage) -> usage.requests == 1 ? null : new Usage(usage.requests - 1, usage.bytes - bytes));
+                peer, (_, usage) -> usage.requests == 1 ? null : new Usage(usage.requests - 1, usage.bytes - bytes));
     }
 }

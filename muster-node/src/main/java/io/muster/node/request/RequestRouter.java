@@ -256,7 +256,7 @@ public final class RequestRouter {
             environment.rethrowIfFatal(e);
             result = CompletableFuture.failedFuture(e);
         }
-        var unused = result.whenComplete((value, thrown) -> {
+        var _ = result.whenComplete((value, thrown) -> {
             Response response = response(open.token, value, thrown);
             tasks.offer(new Task(() -> finish(open, response)));
         });

@@ -67,7 +67,7 @@ public final class Resync {
                 && group.snapshotIndex() < least
                 && group.state().applied() >= least;
         return takes
-                ? group.takeSnapshot().thenApply(stored -> header(group))
+                ? group.takeSnapshot().thenApply(_ -> header(group))
                 : CompletableFuture.completedFuture(header(group));
     }
 
@@ -125,7 +125,7 @@ public final class Resync {
         }
         donor = donors.get(attempts % donors.size());
         asked = request(group, donor, STEP, least, ANSWER_TIMEOUT.after(unanswered + 1));
-        var unused = asked.whenComplete((bytes, failure) -> wake.run());
+        var _ = asked.whenComplete((_, _) -> wake.run());
     }
 
     static CompletableFuture<byte[]> request(

@@ -74,7 +74,7 @@ public final class EarlySnapshots {
             capture.at(Capture.CURRENT);
             if (parts.loop().offer(new LoopRequest.Run(() -> group.driver().capture(capture)))) {
                 captures.put(name, capture);
-                var unused = capture.stored().whenComplete((stored, failure) -> capture.release());
+                var _ = capture.stored().whenComplete((_, _) -> capture.release());
             }
         }
     }

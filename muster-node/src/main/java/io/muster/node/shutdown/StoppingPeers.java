@@ -87,7 +87,7 @@ public final class StoppingPeers {
             return true;
         }
         long now = environment.nanoTime();
-        if (!open && now - askAt.computeIfAbsent(peer, first -> now + PERIOD.toNanos()) >= 0) {
+        if (!open && now - askAt.computeIfAbsent(peer, _ -> now + PERIOD.toNanos()) >= 0) {
             askAt.put(peer, now + PERIOD.toNanos());
             answers.put(peer, ask(peer));
         }

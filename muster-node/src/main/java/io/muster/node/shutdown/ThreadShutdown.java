@@ -33,7 +33,7 @@ public record ThreadShutdown(
      */
     public void run(long deadline) {
         threads.loop().stop();
-        var unusedLoop = end(threads.loop(), "muster-loop", deadline);
+        var _ = end(threads.loop(), "muster-loop", deadline);
         threads.appliers().forEach(Worker::stop);
         threads.maintenance().stop();
         threads.snapshotWorker().stop();
@@ -59,7 +59,7 @@ public record ThreadShutdown(
             }
             release.run();
         } else {
-            var unused = all.thenRun(release);
+            var _ = all.thenRun(release);
         }
     }
 

@@ -38,7 +38,7 @@ public final class SnapshotProgress {
     public volatile long endedAt;
 
     /** Called when a snapshot ends, with its failure, or with null if the snapshot was stored. */
-    public volatile Consumer<@Nullable Exception> listener = failure -> {};
+    public volatile Consumer<@Nullable Exception> listener = _ -> {};
 
     /** The heap that the snapshot's copy of the state holds until {@link #end}. */
     public final CopyBudget.Lease copy;

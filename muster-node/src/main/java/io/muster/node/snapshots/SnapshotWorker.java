@@ -193,7 +193,7 @@ public final class SnapshotWorker implements Duty {
             case SnapshotTask.Erase erase -> erase(erase);
             case SnapshotTask.Head head -> write(head.group, head.mark);
             case SnapshotTask.Finish finish ->
-                finish(finish.group, finish.mark, finish.progress, finish.written, to -> {});
+                finish(finish.group, finish.mark, finish.progress, finish.written, _ -> {});
             case SnapshotTask.Connected connected -> {
                 search.onConnected(connected.peer, out);
                 if (fetch != null && fetch.peer() == connected.peer) {
@@ -501,7 +501,7 @@ public final class SnapshotWorker implements Duty {
     public void close() {
         tasks.close(SnapshotWorker::drop);
         open.forEach(SnapshotWorker::drop);
-        chunks.close(chunk -> {});
+        chunks.close(_ -> {});
         try {
             source.close();
             if (fetch != null) {

@@ -136,7 +136,7 @@ public final class Applier implements Duty {
         checks.accept(task);
         switch (task) {
             case ApplyTask.Entries entries -> applyAndCapture(entries);
-            case ApplyTask.FromPeer message -> {
+            case ApplyTask.FromPeer _ -> {
                 // checks.accept() has already delivered the message.
             }
             case ApplyTask.Snapshot request -> captures.add(request, now);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Encloses the application of an entry in a tracing span. */
 public final class ApplyTracer {
 
-    private Function<Entry, Tracer.@Nullable Span> spans = entry -> null;
+    private Function<Entry, Tracer.@Nullable Span> spans = _ -> null;
 
     /**
      * Sets the function that starts a tracing span when a log entry is applied. The function returns null for an

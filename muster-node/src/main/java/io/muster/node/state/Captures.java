@@ -46,7 +46,7 @@ final class Captures {
     }
 
     void add(ApplyTask.Snapshot task, long now) {
-        groups.computeIfAbsent(task.group, group -> new ArrayList<>()).add(new Open(task, now));
+        groups.computeIfAbsent(task.group, _ -> new ArrayList<>()).add(new Open(task, now));
         scheduler.reserve(task.group, task.state, true, now);
         task.state.handler().backupPending(true);
     }

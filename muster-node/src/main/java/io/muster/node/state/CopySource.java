@@ -53,7 +53,7 @@ public final class CopySource<T> {
         CompletableFuture<T> copy = next;
         if (copy == null) {
             CompletableFuture<T> fresh = new CompletableFuture<>();
-            if (!applier.offer(new ApplyTask.Run(group, state, progress -> make(fresh)))) {
+            if (!applier.offer(new ApplyTask.Run(group, state, _ -> make(fresh)))) {
                 throw new NoLocalStateException();
             }
             next = fresh;

@@ -85,13 +85,13 @@ public record ReleaseTasks(
      * #close} the precopy.
      */
     public CompletableFuture<Optional<Precopy>> precopy() {
-        return submit(progress -> Optional.ofNullable(
+        return submit(_ -> Optional.ofNullable(
                 state.isComparable() ? state.release().code().precopy() : null));
     }
 
     /** Ends the recording of changes to a precopy. */
     public void close(Precopy precopy) {
-        applier.offer(new ApplyTask.Run(group, state, progress -> precopy.close()));
+        applier.offer(new ApplyTask.Run(group, state, _ -> precopy.close()));
     }
 
     /**

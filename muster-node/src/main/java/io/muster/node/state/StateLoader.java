@@ -23,7 +23,7 @@ final class StateLoader {
     private final CommandHandler handler;
     private final @Nullable LocalRelease release;
     private byte @Nullable [] initial;
-    private LongFunction<@Nullable VoidDecision> decisions = index -> null;
+    private LongFunction<@Nullable VoidDecision> decisions = _ -> null;
 
     StateLoader(String group, CommandHandler handler, @Nullable LocalRelease release) {
         this.release = release;

@@ -78,7 +78,7 @@ public final class WitnessState extends GroupStateMachine {
 
     @Override
     StateWriter freeze() {
-        return out -> {};
+        return _ -> {};
     }
 
     @Override

@@ -35,7 +35,7 @@ final class CustomLogCheck {
         for (int group : log.groups()) {
             bases.put(group, log.restored(group).terms().base().index());
             try {
-                read(group, entry -> {});
+                read(group, _ -> {});
             } catch (LogDamagedException e) {
                 findings.add(new Finding(Meaning.LOST, e.file(), e.offset(), e.what()));
             } catch (LogFailedException e) {

@@ -107,7 +107,7 @@ public final class KeptSnapshots {
                         node,
                         List.of(new Backup.Part(name, group, last.index(), last.term(), bytes)),
                         new BackupOptions(description, 0, BackupKeys.NONE),
-                        (part, out) -> snapshot.transferTo(out)));
+                        (_, out) -> snapshot.transferTo(out)));
         kept.put(path, description);
     }
 

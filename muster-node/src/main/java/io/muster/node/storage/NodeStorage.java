@@ -318,7 +318,7 @@ public record NodeStorage(
                     directory.supervise());
             new SnapshotDeltas(snapshots).recover(opened::isLogged);
             opened.requireIntact(groups, directory.opener.config().storage().retired());
-            custom.ifPresent(apart -> markCustomSnapshots(device));
+            custom.ifPresent(_ -> markCustomSnapshots(device));
             return opened;
         } catch (RuntimeException e) {
             if (snapshots != null) {

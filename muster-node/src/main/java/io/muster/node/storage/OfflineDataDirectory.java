@@ -81,7 +81,7 @@ public final class OfflineDataDirectory implements DataDirectory {
 
     @Override
     public void dump(Consumer<? super Entry> each) {
-        dumpPayloads((entry, payload) -> each.accept(entry));
+        dumpPayloads((entry, _) -> each.accept(entry));
     }
 
     @Override

@@ -191,8 +191,8 @@ public final class NodeHealth {
     private static StorageException.Reason reason(Throwable thrown) {
         return switch (thrown) {
             case LogFailedException failed when failed.full() -> StorageException.Reason.DISK_FULL;
-            case LogDamagedException damaged -> StorageException.Reason.CORRUPT;
-            case SnapshotDamagedException damaged -> StorageException.Reason.CORRUPT;
+            case LogDamagedException _ -> StorageException.Reason.CORRUPT;
+            case SnapshotDamagedException _ -> StorageException.Reason.CORRUPT;
             default -> StorageException.Reason.FAILED;
         };
     }
@@ -211,17 +211,17 @@ public final class NodeHealth {
                 StorageException.Reason.FAILED.code()
                         + " a file of the data directory was deleted or moved while the node was running: " + message
                         + ". Stop the node, then move the directory back or start with an empty one";
-            case LogFailedException failed -> StorageException.Reason.FAILED.code() + " the log has failed: " + message;
-            case LogDamagedException damaged ->
+            case LogFailedException _ -> StorageException.Reason.FAILED.code() + " the log has failed: " + message;
+            case LogDamagedException _ ->
                 StorageException.Reason.CORRUPT.code() + " the log is damaged: " + message;
-            case SnapshotDamagedException damaged ->
+            case SnapshotDamagedException _ ->
                 StorageException.Reason.CORRUPT.code() + " a snapshot is damaged: " + message
                         + ". Restart this node: it gets its data from the others";
-            case UncheckedIOException failed
+            case UncheckedIOException _
             when part != Part.NODE ->
                 NodeCodes.DISK_ERROR + " cannot read or write a file: " + message
                         + ". Check the disk of the data directory, then restart this node";
-            case InvariantViolation broken ->
+            case InvariantViolation _ ->
                 NodeCodes.BROKEN_INVARIANT + " a safety rule is broken, this node stops taking part: " + message;
             default ->
                 NodeCodes.THREAD_FAILED + " "

@@ -51,9 +51,9 @@ public final class NodeTelemetry implements Telemetry, NodeInternals.Carrier {
     private final long sampleEvery;
     private final Supplier<NodeInternals> internals;
     private volatile Tracer spans = Tracer.NONE;
-    private volatile ObjLongConsumer<String> latencies = (name, micros) -> {};
+    private volatile ObjLongConsumer<String> latencies = (_, _) -> {};
 
-    private volatile ObjLongConsumer<String> observer = (name, micros) -> {};
+    private volatile ObjLongConsumer<String> observer = (_, _) -> {};
 
     NodeTelemetry(String node, long sampleEvery, CountLimits limits, Supplier<NodeInternals> internals) {
         this.node = node;
@@ -81,7 +81,7 @@ public final class NodeTelemetry implements Telemetry, NodeInternals.Carrier {
 
     @Override
     public LongAdder counter(String name) {
-        LongAdder counter = counters.computeIfAbsent(name, absent -> admit(name, true) ? new LongAdder() : null);
+        LongAdder counter = counters.computeIfAbsent(name, _ -> admit(name, true) ? new LongAdder() : null);
         return counter == null ? new LongAdder() : counter;
     }
 

@@ -74,8 +74,8 @@ final class CoarseParking {
         }
         Thread self = Thread.currentThread();
         CompletableFuture<Boolean> givenUp = new CompletableFuture<>();
-        var unused =
-                CompletableFuture.anyOf(future, givenUp).whenComplete((value, failure) -> LockSupport.unpark(self));
+        var _ =
+                CompletableFuture.anyOf(future, givenUp).whenComplete((_, _) -> LockSupport.unpark(self));
         long start = System.nanoTime();
         for (long left = nanos;
                 !future.isDone() && left > 0 && !self.isInterrupted();

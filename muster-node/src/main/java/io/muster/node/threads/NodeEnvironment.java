@@ -183,7 +183,7 @@ public interface NodeEnvironment {
         return TaskThreads.builder()
                 .name(name)
                 .inheritInheritableThreadLocals(false)
-                .uncaughtExceptionHandler((thread, failure) -> onFailure.accept(failure))
+                .uncaughtExceptionHandler((_, failure) -> onFailure.accept(failure))
                 .start(task);
     }
 

@@ -33,7 +33,7 @@ public final class ShortTasks {
         this.threads = threads;
         // Create a thread early: the first virtual thread initializes JDK classes that start threads, and a failure of
         // that initialization is permanent.
-        Thread unused = threads.newThread(() -> {});
+        Thread _ = threads.newThread(() -> {});
     }
 
     /**

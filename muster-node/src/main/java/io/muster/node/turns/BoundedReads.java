@@ -96,7 +96,7 @@ public final class BoundedReads {
     }
 
     private synchronized void onEnded(String node) {
-        open.computeIfPresent(node, (key, count) -> count == 1 ? null : count - 1);
+        open.computeIfPresent(node, (_, count) -> count == 1 ? null : count - 1);
     }
 
     /** The slot of one forwarded read, and the order in which it tries the replicas. */

@@ -78,7 +78,7 @@ final class Agreement {
             // All vote for a void. No member may promise yet: another could still finish the write, answer it and be
             // lost.
             for (String id : ended.overdue()) {
-                var unused = VoidRequests.send(group, MemberInfo.of(id), VoidRequests.Step.ABANDON, write, millis);
+                var _ = VoidRequests.send(group, MemberInfo.of(id), VoidRequests.Step.ABANDON, write, millis);
             }
         }
     }

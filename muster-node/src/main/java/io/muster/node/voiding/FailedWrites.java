@@ -96,7 +96,7 @@ public final class FailedWrites implements ApplyGate.Recovery {
         boolean starts;
         synchronized (this) {
             starts = !tasks.containsKey(gate);
-            task = tasks.computeIfAbsent(gate, any -> new Task(group, gate));
+            task = tasks.computeIfAbsent(gate, _ -> new Task(group, gate));
         }
         if (starts) {
             task.repeater.start(task::run);

@@ -80,7 +80,7 @@ final class LogScan {
         }
         if (page == null && decision == null && next <= last) {
             page = group.read(next, last);
-            var unused = page.thenAccept(entries -> {
+            var _ = page.thenAccept(entries -> {
                 if (!entries.isEmpty()) {
                     wake.run();
                 }

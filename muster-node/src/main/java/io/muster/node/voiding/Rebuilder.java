@@ -85,7 +85,7 @@ final class Rebuilder {
             CompletableFuture<?> cleared = usableBelow == Long.MAX_VALUE
                     ? CompletableFuture.completedFuture(true)
                     : begun.discardDelta(group.access().loop().snapshotWorker());
-            track(cleared.thenCompose(done -> begun.load(group.access().snapshots(), mark)), wake);
+            track(cleared.thenCompose(_ -> begun.load(group.access().snapshots(), mark)), wake);
         }
     }
 
@@ -99,7 +99,7 @@ final class Rebuilder {
 
     private void track(CompletableFuture<Boolean> step, Runnable wake) {
         running = step;
-        var unused = step.whenComplete((ended, failure) -> wake.run());
+        var _ = step.whenComplete((_, _) -> wake.run());
     }
 
     /** Returns why the last rebuild has failed, without any data of the state, or null if none has. */

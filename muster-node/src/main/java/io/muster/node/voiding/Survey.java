@@ -43,7 +43,7 @@ final class Survey {
     /** Runs a task after each answer. */
     Survey then(Runnable task) {
         for (CompletableFuture<byte[]> answer : answers.values()) {
-            var unused = answer.whenComplete((bytes, failure) -> task.run());
+            var _ = answer.whenComplete((_, _) -> task.run());
         }
         return this;
     }

@@ -70,7 +70,7 @@ final class VoidCommand {
     }
 
     private Survey ask(List<MemberInfo> members, VoidRequests.Step step, EntryId write) {
-        Survey survey = new Survey(group, members, step, write, 0, member -> false);
+        Survey survey = new Survey(group, members, step, write, 0, _ -> false);
         while (!survey.isDone()) {
             pause();
         }

@@ -79,7 +79,7 @@ final class VoidRequests {
         out.integer(proposal.read().term());
         out.integer(proposal.configuration());
         for (String leader : group.names(List.of(group.local().status().leader()))) {
-            var unused = send(group, leader, out);
+            var _ = send(group, leader, out);
         }
     }
 

@@ -29,7 +29,7 @@ final class TraceAnnouncer {
         for (long peer : node.peerAdmission().peerRegistry().met()) {
             if (node.connected(peer)) {
                 // If the connection is full, the notice is dropped and the peer's spans form a separate trace.
-                var unused = node.send(peer, notice);
+                var _ = node.send(peer, notice);
             }
         }
     }

@@ -85,7 +85,7 @@ class NewFieldTest {
 
     @SuppressWarnings("try") // it only marks the load as a trial
     private static <T> T trial(Holder<T> bean, byte[] snapshot) {
-        try (Losses unused = Losses.tolerate()) {
+        try (Losses _ = Losses.tolerate()) {
             return new ProbeScope().run(() -> load(bean, snapshot));
         }
     }

@@ -181,7 +181,7 @@ class RecordChainsTest {
         Board board = new Board();
         LiveState live = live(board);
         nest(board);
-        var unused = save(live);
+        var _ = save(live);
         Packer out = new Packer(new ByteArrayOutputStream());
         assertThrows(NotEncodableException.class, () -> LiveState.forRollback(List.of(live))
                 .write(live, out));

@@ -127,11 +127,11 @@ class DivergenceTest {
         }
         machines[i] = machine;
         nodes[i] = builder.start();
-        AutoCloseable unused = nodes[i].listen(events::add);
+        AutoCloseable _ = nodes[i].listen(events::add);
     }
 
     private void add(String key) {
-        Integer unused = nodes[0].group(Cluster.GROUP).write(new Add(key, ""), Cluster.TIMEOUT);
+        Integer _ = nodes[0].group(Cluster.GROUP).write(new Add(key, ""), Cluster.TIMEOUT);
     }
 
     private long converged() {
@@ -167,7 +167,7 @@ class DivergenceTest {
         startAll();
         // More than one chunk.
         for (int i = 0; i < 4; i++) {
-            Integer unused =
+            Integer _ =
                     nodes[0].group(Cluster.GROUP).write(new Add("large" + i, "x".repeat(200_000)), Cluster.TIMEOUT);
         }
         add("a");

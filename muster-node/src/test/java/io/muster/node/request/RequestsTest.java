@@ -43,7 +43,7 @@ class RequestsTest extends WithCluster {
     private void startConnected(int count) {
         cluster = Cluster.started(directory, count);
         for (int i = 0; i < count; i++) {
-            var unused = at(i).serve("echo", CompletableFuture::completedFuture);
+            var _ = at(i).serve("echo", CompletableFuture::completedFuture);
         }
         cluster.running().forEach(from -> cluster.running()
                 .forEach(to -> Await.until("the lane is up", () -> from.node()
@@ -85,7 +85,7 @@ class RequestsTest extends WithCluster {
                 .endsWith("out of stock on muster-request"));
         throwing.close();
         assertFails(Reason.NOT_SERVED, Outcome.DEFINITE, at(0).send("n2", "t", PING, Cluster.TIMEOUT));
-        var unused = at(1).serve("t", body -> new CompletableFuture<>());
+        var _ = at(1).serve("t", body -> new CompletableFuture<>());
         assertFails(Reason.NO_RESPONSE, Outcome.UNKNOWN, at(0).send("n2", "t", PING, Duration.ofMillis(20)));
         assertThrows(IllegalArgumentException.class, () -> at(0).send("n2", "", PING, Cluster.TIMEOUT));
         assertThrows(IllegalArgumentException.class, () -> at(0).send("n2", "t", PING, Duration.ZERO));
@@ -98,7 +98,7 @@ class RequestsTest extends WithCluster {
     void pendingRequestsToAPeerAreLimitedInNumberAndFailWhenItsConnectionCloses() {
         startConnected(2);
         AtomicInteger calls = new AtomicInteger();
-        var unused = at(1).serve("hang", body -> {
+        var _ = at(1).serve("hang", body -> {
             calls.incrementAndGet();
             return new CompletableFuture<>();
         });

@@ -41,7 +41,7 @@ public class RepeatUnis {
     @POST
     @Path("late")
     public String late() {
-        var unused = executor.runAsync(() -> {
+        var _ = executor.runAsync(() -> {
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
             try {
                 receipts.issue();
@@ -67,6 +67,6 @@ public class RepeatUnis {
     @POST
     @Path("partial")
     public Uni<String> partial() {
-        return delayed().onItem().failWith(receipt -> new NoQuorumException("no leader", Duration.ofSeconds(1), null));
+        return delayed().onItem().failWith(_ -> new NoQuorumException("no leader", Duration.ofSeconds(1), null));
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface ShardGroupResolver {
     /** Leaves every entity in the shard group of its type. */
-    ShardGroupResolver NONE = (type, id) -> Optional.empty();
+    ShardGroupResolver NONE = (_, _) -> Optional.empty();
 
     /**
      * {@return the name of an entity's shard group, or empty for the group of its type}

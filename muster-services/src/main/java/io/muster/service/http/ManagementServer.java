@@ -72,7 +72,7 @@ public final class ManagementServer implements AutoCloseable {
         threads = new ThreadPoolExecutor(0, THREADS_MAX, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), factory);
         timer = Executors.newSingleThreadScheduledExecutor(factory);
         long period = clientTimeout.toNanos() / CHECKS_PER_TIMEOUT;
-        var unused = timer.scheduleWithFixedDelay(deadlines::interruptLate, period, period, TimeUnit.NANOSECONDS);
+        var _ = timer.scheduleWithFixedDelay(deadlines::interruptLate, period, period, TimeUnit.NANOSECONDS);
         server.setExecutor(exchange -> threads.execute(() -> run(exchange)));
         server.createContext("/", this::handle);
         server.start();
@@ -153,7 +153,7 @@ public final class ManagementServer implements AutoCloseable {
                 exchange.getRequestHeaders()::getFirst,
                 deadlines.limit(exchange.getRequestBody()),
                 null,
-                role -> false));
+                _ -> false));
     }
 
     /** Closes the port and ends the requests in progress. The node keeps running. Further calls have no effect. */

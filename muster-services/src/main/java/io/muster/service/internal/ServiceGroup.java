@@ -41,7 +41,7 @@ public final class ServiceGroup<C, R> {
 
     private volatile @Nullable Queries queries;
 
-    private volatile Function<String, @Nullable Bytes> storedReplies = key -> null;
+    private volatile Function<String, @Nullable Bytes> storedReplies = _ -> null;
 
     /** What a group needs from its named queries. */
     public interface Queries {
@@ -182,7 +182,7 @@ public final class ServiceGroup<C, R> {
     void reachFloor(WriteOptions caller) {
         if (!isAtFloor()) {
             try {
-                var unused = group.call(state.encodeAtFloor(upgrade.get()), withoutIdentity(caller));
+                var _ = group.call(state.encodeAtFloor(upgrade.get()), withoutIdentity(caller));
             } catch (MusterException e) {
                 throw unsent(e);
             }
@@ -196,7 +196,7 @@ public final class ServiceGroup<C, R> {
      */
     public void reachNewest(C command) {
         if (state.hasNewer() && state.isAtFloor() && leadingTerm() > 0 && NodeInternals.of(node).isUpgraded()) {
-            var unused = group.call(state.encodeAtNewest(command), defaults.withForward(false));
+            var _ = group.call(state.encodeAtNewest(command), defaults.withForward(false));
         }
     }
 
@@ -204,7 +204,7 @@ public final class ServiceGroup<C, R> {
     private synchronized CompletableFuture<?> submitFloor(WriteOptions caller) {
         if (raising.isDone()) {
             raising = send(state.encodeAtFloor(upgrade.get()), withoutIdentity(caller))
-                    .handle((reply, failure) -> {
+                    .handle((_, failure) -> {
                         if (failure != null) {
                             throw failure.getCause() instanceof MusterException known
                                     ? unsent(known)
@@ -251,7 +251,7 @@ public final class ServiceGroup<C, R> {
     public CompletableFuture<R> submit(C command, WriteOptions options) {
         WorkflowThread.forbid("a service");
         byte[] bytes = state.encodeToSubmit(command);
-        return isAtFloor() ? send(bytes, options) : submitFloor(options).thenCompose(done -> send(bytes, options));
+        return isAtFloor() ? send(bytes, options) : submitFloor(options).thenCompose(_ -> send(bytes, options));
     }
 
     private CompletableFuture<R> send(byte[] bytes, WriteOptions options) {

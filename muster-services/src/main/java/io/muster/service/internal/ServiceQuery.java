@@ -47,7 +47,7 @@ public final class ServiceQuery<A, T> {
      */
     public static <A, T> ServiceQuery<A, T> declare(
             ServiceGroup<?, ?> group, String name, Class<A> argument, Class<T> result, Function<A, @Nullable T> query) {
-        return declare(group, name, argument, result, query, value -> wakeup -> () -> {});
+        return declare(group, name, argument, result, query, _ -> _ -> () -> {});
     }
 
     /** Like the other {@code declare}, with the changes after which the query is repeated for a waiting caller. */
@@ -59,7 +59,7 @@ public final class ServiceQuery<A, T> {
             Function<A, @Nullable T> query,
             Function<A, Changes> changes) {
         GroupQuery<ServiceGroup<?, ?>, A, T> named =
-                GroupQuery.of(name, argument, result, (same, value) -> query.apply(value));
+                GroupQuery.of(name, argument, result, (_, value) -> query.apply(value));
         return ServiceQueries.of(group).serve(named.wokenBy(changes::apply));
     }
 

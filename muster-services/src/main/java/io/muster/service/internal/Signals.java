@@ -23,7 +23,7 @@ public final class Signals<K> {
                 .toList());
         return () -> waiting.computeIfPresent(
                 key,
-                (same, all) -> all.size() == 1
+                (_, all) -> all.size() == 1
                         ? null
                         : all.stream().filter(other -> !other.equals(wakeup)).toList());
     }

@@ -29,7 +29,7 @@ public final class WriteOutcomes {
         try {
             T result = ignore(call);
             if (result instanceof CompletionStage<?> stage) {
-                stage.whenComplete((value, failure) -> write.accept(of(failure)));
+                stage.whenComplete((_, failure) -> write.accept(of(failure)));
             } else {
                 write.accept(Outcome.APPLIED);
             }
@@ -42,7 +42,7 @@ public final class WriteOutcomes {
 
     /** Like {@link #record}, for a call without a result. */
     public static void run(Runnable call) {
-        var unused = record(() -> {
+        var _ = record(() -> {
             call.run();
             return true;
         });

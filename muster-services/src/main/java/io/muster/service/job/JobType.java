@@ -63,7 +63,7 @@ public interface JobType<A extends @Nullable Object> {
      * @return what has happened to each, in the same order
      */
     default List<Enqueued> enqueueAll(Collection<? extends A> arguments) {
-        return enqueueAll(arguments, argument -> null, argument -> StartOptions.DEFAULT);
+        return enqueueAll(arguments, _ -> null, _ -> StartOptions.DEFAULT);
     }
 
     /**

@@ -38,7 +38,7 @@ public record StoredSchedule(
         Objects.requireNonNull(zone, "zone");
         Objects.requireNonNull(overlap, "overlap");
         if (!cron.isEmpty()) {
-            var unused = Schedule.cron(cron, zone);
+            var _ = Schedule.cron(cron, zone);
         }
         if (cron.isEmpty() ? !isPeriod(period) : !period.isZero()) {
             throw new IllegalArgumentException(
@@ -70,7 +70,7 @@ public record StoredSchedule(
      * @param zone the zone of the times
      */
     public static StoredSchedule cron(String expression, ZoneId zone) {
-        var unused = Schedule.cron(expression, zone);
+        var _ = Schedule.cron(expression, zone);
         return new StoredSchedule(expression.strip(), zone, Duration.ZERO, null, null, Overlap.SKIP, DEFAULT_CATCH_UP);
     }
 

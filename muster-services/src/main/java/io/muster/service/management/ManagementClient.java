@@ -461,7 +461,7 @@ public final class ManagementClient implements AutoCloseable {
 
     /** Runs {@link #rollingRestart(Consumer, Consumer)} without reports of progress. */
     public void rollingRestart(Consumer<String> restart) throws InterruptedException {
-        rollingRestart(restart, step -> {});
+        rollingRestart(restart, _ -> {});
     }
 
     /**

@@ -128,7 +128,7 @@ public final class ReleaseOperations {
 
     /** Returns the endpoint of a node that keeps state. The first address may be that of a witness. */
     private Endpoints holder(Administration.ReleaseStatus status) {
-        return find(status, "that keeps state", node -> true);
+        return find(status, "that keeps state", _ -> true);
     }
 
     private Endpoints find(

@@ -25,8 +25,8 @@ final class TimedInput extends FilterInputStream {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        CompletableFuture<Boolean> unused =
-                done.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> abandon());
+        CompletableFuture<Boolean> _ =
+                done.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(_ -> abandon());
         try {
             return in.read(bytes, offset, length);
         } catch (IOException e) {

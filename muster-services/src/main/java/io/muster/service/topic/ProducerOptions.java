@@ -28,7 +28,7 @@ public record ProducerOptions(
         Duration maxLag) {
     /** Admits up to 1,000 subscribers of any node, waits for one, buffers 1,024 messages, and allows a lag of 5 s. */
     public static final ProducerOptions DEFAULT =
-            new ProducerOptions(member -> true, Map.of(), 1, 1000, 1024, Duration.ofSeconds(5));
+            new ProducerOptions(_ -> true, Map.of(), 1, 1000, 1024, Duration.ofSeconds(5));
 
     /** Checks the values, and throws {@link IllegalArgumentException} for one out of range. */
     public ProducerOptions {

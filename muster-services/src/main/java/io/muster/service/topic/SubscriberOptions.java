@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  */
 public record SubscriberOptions(Predicate<? super Member> producers, Optional<String> source, int buffer) {
     /** Receives from all nodes, and buffers 1,024 messages. */
-    public static final SubscriberOptions DEFAULT = new SubscriberOptions(member -> true, Optional.empty(), 1024);
+    public static final SubscriberOptions DEFAULT = new SubscriberOptions(_ -> true, Optional.empty(), 1024);
 
     /** Checks the values, and throws {@link IllegalArgumentException} for one out of range. */
     public SubscriberOptions {

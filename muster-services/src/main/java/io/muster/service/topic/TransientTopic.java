@@ -61,7 +61,7 @@ public interface TransientTopic<T> {
      * @return the producer
      */
     default TopicProducer<T> producer(ProducerOptions options) {
-        return producer(options, undelivered -> {});
+        return producer(options, _ -> {});
     }
 
     /**

@@ -198,7 +198,7 @@ class ClientCollectionsTest extends ClientFixture {
         assertEquals(round, first.getNow(0L));
 
         String before = rows(GROUP);
-        var unused = fork(CLIENT, () -> client.barrier("b").await("one", 2, MINUTE));
+        var _ = fork(CLIENT, () -> client.barrier("b").await("one", 2, MINUTE));
         sim.runFor(SECOND);
         assertEquals(1, on(OTHER_CLIENT).collections().barrier("b").waiting());
         assertNotEquals(before, rows(GROUP));

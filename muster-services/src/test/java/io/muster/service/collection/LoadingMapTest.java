@@ -187,7 +187,7 @@ class LoadingMapTest extends ClientFixture {
 
     @Test
     void aLoadThatHangsHoldsOthersUpForAMinute() {
-        var unused = get("n1", "a", 600);
+        var _ = get("n1", "a", 600);
         CompletableFuture<String> second = get("n1", "a", 1);
         run(59);
         assertFalse(second.isDone());
@@ -222,7 +222,7 @@ class LoadingMapTest extends ClientFixture {
                 .get(
                         "a",
                         key -> {
-                            var unused = slow("n1", 2).apply(key);
+                            var _ = slow("n1", 2).apply(key);
                             throw new IllegalStateException(new InterruptedException());
                         },
                         MINUTE));

@@ -257,7 +257,7 @@ enum BusyService {
             }
             case COLLECTION -> {
                 var carts = on.collections().map("carts", String.class, edition.type());
-                var unused = carts.get(key);
+                var _ = carts.get(key);
                 carts.put(key, parcel);
                 carts.put(id, parcel);
                 node.work(carts.get(id).label(), 0);

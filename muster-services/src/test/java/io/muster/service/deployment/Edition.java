@@ -82,7 +82,7 @@ record Edition<P extends Edition.Item, C>(
 
     record Saver(EntityContext self, Consumer<Item> saved) {
         void save(Item item) {
-            var unused = self.state(item.getClass());
+            var _ = self.state(item.getClass());
             self.save(item);
             saved.accept(item);
         }

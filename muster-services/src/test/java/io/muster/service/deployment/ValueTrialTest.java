@@ -105,7 +105,7 @@ public class ValueTrialTest {
                 Map.of(),
                 services -> {
                     Class<?> type = builds.getOrDefault(services.node().id(), First.Quote.class);
-                    var unused = services.collections().map("quotes", String.class, type);
+                    var _ = services.collections().map("quotes", String.class, type);
                 },
                 Service.COLLECTIONS);
         pass(5);

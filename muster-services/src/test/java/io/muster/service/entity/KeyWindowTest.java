@@ -104,7 +104,7 @@ class KeyWindowTest {
         try (Services restored = Services.start(node, Service.ENTITIES)) {
             services.put("n1", restored);
             register(restored);
-            var unused = NodeInternals.of(restored.node()).pause().resume();
+            var _ = NodeInternals.of(restored.node()).pause().resume();
             assertEquals(1, count("first"));
             assertEquals(2, count("second"));
         }

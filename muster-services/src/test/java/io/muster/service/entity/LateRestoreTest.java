@@ -69,7 +69,7 @@ class LateRestoreTest {
                 new ServiceCluster(1, Map.of("muster.shards", "2"), LateRestoreTest::deploy, Service.ENTITIES)) {
             SimNodes sim = cluster.sim();
             Account payee = account(cluster.on("n1"), "payee");
-            var unused = cluster.fork("n1", () -> {
+            var _ = cluster.fork("n1", () -> {
                 account(cluster.on("n1"), "payer").pay("payee");
                 return true;
             });

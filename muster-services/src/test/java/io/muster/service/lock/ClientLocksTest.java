@@ -81,7 +81,7 @@ class ClientLocksTest extends ClientFixture {
     void killedClientsLeaveNoRow() throws Exception {
         String before = rows(GROUP);
         lock(CLIENT).acquire(MINUTE);
-        var unused = queueUp(OTHER_CLIENT);
+        var _ = queueUp(OTHER_CLIENT);
         assertNotEquals(before, rows(GROUP));
         List.of(CLIENT, OTHER_CLIENT).forEach(sim::crash);
         sim.runFor(TTL.plus(SECOND.multipliedBy(2)));
@@ -94,7 +94,7 @@ class ClientLocksTest extends ClientFixture {
         String before = rows(GROUP);
         on(CLIENT).locks().campaign("l", held -> {});
         sim.runFor(MOMENT);
-        var unused = queueUp(OTHER_CLIENT);
+        var _ = queueUp(OTHER_CLIENT);
         assertEquals(1, on("n1").locks().status("l").orElseThrow().waiters());
         Duration start = sim.now();
         List.of(OTHER_CLIENT, CLIENT).forEach(sim::stop);

@@ -107,7 +107,7 @@ final class BatchWorkload implements Workload {
             @Override
             public void release() {
                 var context = registry.activityContext();
-                releases.computeIfAbsent(context.workflowKey(), unused -> new TreeSet<>())
+                releases.computeIfAbsent(context.workflowKey(), _ -> new TreeSet<>())
                         .add(context.key());
             }
         };

@@ -197,12 +197,12 @@ final class PurchaseWorkload implements Workload {
                         SETTLED.contains(execution(services, id).describe().state()))) {
             if (recovered) {
                 // An earlier basket has lost its operator, and may wait for a parked child for ever.
-                var unused = Operator.applyToAll(services.workflows(), WorkflowSearch.Action.TERMINATE, BASKET);
+                var _ = Operator.applyToAll(services.workflows(), WorkflowSearch.Action.TERMINATE, BASKET);
             }
             return true;
         }
         for (String type : List.of(PURCHASE, BASKET)) {
-            var unused = Operator.applyToAll(services.workflows(), WorkflowSearch.Action.RETRY, type);
+            var _ = Operator.applyToAll(services.workflows(), WorkflowSearch.Action.RETRY, type);
         }
         return false;
     }
@@ -226,7 +226,7 @@ final class PurchaseWorkload implements Workload {
     @Override
     public void retire(Services services) {
         for (String type : List.of(BASKET, PURCHASE)) {
-            var unused = Operator.applyToAll(services.workflows(), WorkflowSearch.Action.TERMINATE, type);
+            var _ = Operator.applyToAll(services.workflows(), WorkflowSearch.Action.TERMINATE, type);
         }
     }
 

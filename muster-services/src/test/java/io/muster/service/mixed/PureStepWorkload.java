@@ -74,7 +74,7 @@ final class PureStepWorkload implements Workload {
             @Override
             public void announce(String numbers) throws InterruptedException {
                 announced
-                        .computeIfAbsent(registry.activityContext().workflowKey(), unused -> new TreeSet<>())
+                        .computeIfAbsent(registry.activityContext().workflowKey(), _ -> new TreeSet<>())
                         .add(numbers);
                 services.node().host().sleep(Duration.ofMillis(80));
             }

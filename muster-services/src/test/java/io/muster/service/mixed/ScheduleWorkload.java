@@ -50,7 +50,7 @@ final class ScheduleWorkload implements Workload {
                 .withMisfire(Misfire.ALL)
                 .withRunAtOnce(!services.node().id().equals("n1"));
         registrations.put(services.node().id(), services.schedules().register(NAME, schedule, run -> {
-            begun.computeIfAbsent(run.scheduledTime(), unused -> new ArrayList<>())
+            begun.computeIfAbsent(run.scheduledTime(), _ -> new ArrayList<>())
                     .add(run.attempt());
             run.sleep(Duration.ofMillis(500));
             finished.add(run.scheduledTime() + "#" + run.attempt());

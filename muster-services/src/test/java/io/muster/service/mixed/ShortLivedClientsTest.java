@@ -100,7 +100,7 @@ class ShortLivedClientsTest {
             switch (number % 4) {
                 case 0 -> client.locks().lock("brief").acquire(WAIT).close();
                 case 1 -> {
-                    var unused = client.locks().lock("own-" + number).acquire(WAIT);
+                    var _ = client.locks().lock("own-" + number).acquire(WAIT);
                     holders++;
                 }
                 case 2 ->

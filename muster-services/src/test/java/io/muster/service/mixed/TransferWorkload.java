@@ -163,7 +163,7 @@ final class TransferWorkload implements Workload {
         transfers.add(transfer);
         return services -> {
             boolean accepted = send(services, transfer);
-            replies.computeIfAbsent(transfer.id(), unused -> new ArrayList<>()).add(accepted);
+            replies.computeIfAbsent(transfer.id(), _ -> new ArrayList<>()).add(accepted);
         };
     }
 

@@ -122,8 +122,8 @@ final class WorkflowWorkload implements Workload {
 
     private int work(Services services, String name, int failures) throws IOException, InterruptedException {
         ActivityContext context = services.workflowRegistry().activityContext();
-        activityKeys.computeIfAbsent(name, unused -> new TreeSet<>()).add(context.key());
-        if (!attempts.computeIfAbsent(name, unused -> new TreeSet<>()).add(context.attempt())) {
+        activityKeys.computeIfAbsent(name, _ -> new TreeSet<>()).add(context.key());
+        if (!attempts.computeIfAbsent(name, _ -> new TreeSet<>()).add(context.attempt())) {
             tally.count("workflow: attempt repeated");
         }
         services.node().host().sleep(Duration.ofMillis(50));
@@ -143,7 +143,7 @@ final class WorkflowWorkload implements Workload {
         orders.put(id, plan);
         return services -> {
             WorkflowHandle<String> order = services.workflows().start(Order.class, id, plan);
-            runIds.computeIfAbsent(id, unused -> new TreeSet<>()).add(order.runId());
+            runIds.computeIfAbsent(id, _ -> new TreeSet<>()).add(order.runId());
             try {
                 for (int round = 1; round <= plan.rounds(); round++) {
                     // The first signal is sent twice, so that a missing key shows in the second round.

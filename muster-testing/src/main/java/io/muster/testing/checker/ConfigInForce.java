@@ -59,7 +59,7 @@ final class ConfigInForce extends Checker {
                     log.clear();
                 }
             }
-            case Write.SaveHardState save -> {}
+            case Write.SaveHardState _ -> {}
         }
     }
 

@@ -53,18 +53,18 @@ final class NoStaleEffect extends Checker {
                                         node.status().snapshot());
                     case Input.SnapshotTaken taken ->
                         taken.mark().last().index() <= node.status().applied();
-                    case Input.SnapshotFetched fetched -> true;
-                    case Input.MembershipAsked asked -> true;
-                    case Input.TransferAsked asked -> true;
-                    case Input.Received received -> true;
-                    case Input.Proposed proposed -> true;
-                    case Input.ReadAsked asked -> true;
-                    case Input.Fetched fetched -> true;
-                    case Input.PeerUnreachable broken -> true;
-                    case Input.PeerReachable made -> true;
-                    case Input.PeerSilent silent -> true;
-                    case Input.StoodStill still -> true;
-                    case Input.Disowned disowned -> true;
+                    case Input.SnapshotFetched _ -> true;
+                    case Input.MembershipAsked _ -> true;
+                    case Input.TransferAsked _ -> true;
+                    case Input.Received _ -> true;
+                    case Input.Proposed _ -> true;
+                    case Input.ReadAsked _ -> true;
+                    case Input.Fetched _ -> true;
+                    case Input.PeerUnreachable _ -> true;
+                    case Input.PeerReachable _ -> true;
+                    case Input.PeerSilent _ -> true;
+                    case Input.StoodStill _ -> true;
+                    case Input.Disowned _ -> true;
                 };
         if (!present) {
             throw new InvariantViolation(

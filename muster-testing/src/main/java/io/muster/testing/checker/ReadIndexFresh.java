@@ -108,7 +108,7 @@ final class ReadIndexFresh extends Checker {
     }
 
     private Rounds of(NodeView leader) {
-        return leaders.computeIfAbsent(leader.key(), key -> new Rounds());
+        return leaders.computeIfAbsent(leader.key(), _ -> new Rounds());
     }
 
     @Override

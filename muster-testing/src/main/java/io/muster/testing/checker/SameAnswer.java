@@ -28,7 +28,7 @@ final class SameAnswer extends Checker {
         }
         long question = (reply.to() * 31 + reply.term()) * 31 ^ reply.round();
         Message.VoteReply first =
-                answers.computeIfAbsent(node.key(), key -> new Recent<>()).putIfAbsent(question, reply);
+                answers.computeIfAbsent(node.key(), _ -> new Recent<>()).putIfAbsent(question, reply);
         if (first != null && first.granted() != reply.granted()) {
             throw new InvariantViolation(id(), node.name() + " answers " + reply + " after " + first);
         }

@@ -62,7 +62,7 @@ final class VotesOfOneRound extends Checker {
     }
 
     private Candidacy of(NodeView node) {
-        return candidates.computeIfAbsent(node.key(), key -> new Candidacy(new Round(), new Round()));
+        return candidates.computeIfAbsent(node.key(), _ -> new Candidacy(new Round(), new Round()));
     }
 
     @Override

@@ -46,7 +46,7 @@ final class WriteHistory {
     void add(Effect effect) {
         bySerial.put(effect.serial, effect);
         byIndex.put(effect.index, effect);
-        byKey.computeIfAbsent(effect.key, key -> new ArrayList<>()).add(effect);
+        byKey.computeIfAbsent(effect.key, _ -> new ArrayList<>()).add(effect);
         newest = Math.max(newest, effect.index);
     }
 

@@ -80,10 +80,10 @@ final class CallHistory {
     Call write(String node, String what, byte[] command, WriteOptions options) {
         long called = ++now;
         if (options.idempotencyKey() != null) {
-            called = firstCalled.computeIfAbsent(options.idempotencyKey(), first -> now);
+            called = firstCalled.computeIfAbsent(options.idempotencyKey(), _ -> now);
         }
         if (options.commandId() != null) {
-            called = Math.min(called, firstCalled.computeIfAbsent(options.commandId(), first -> now));
+            called = Math.min(called, firstCalled.computeIfAbsent(options.commandId(), _ -> now));
         }
         Call call = new Call(node, what, called, command.clone(), options.commandId(), options.idempotencyKey());
         calls.add(call);

@@ -26,7 +26,7 @@ public final class IdleApplication implements AutoCloseable {
     private final Settings settings;
 
     private IdleApplication(Beans beans, Map<String, String> keys) {
-        world = new SimWorld(1, SimOptions.THREE_NODES.withGroups(0), (node, group) -> {
+        world = new SimWorld(1, SimOptions.THREE_NODES.withGroups(0), (_, _) -> {
             throw new IllegalStateException("in this simulation, a node is started only by its application");
         });
         machine = new Machine(world, 0, new ClusterMonitor(), beans, keys);
@@ -81,7 +81,7 @@ public final class IdleApplication implements AutoCloseable {
                 counts.merge(
                         shard.group(1) == null ? "muster.shards" : "muster.shard-group." + shard.group(1) + ".shards",
                         "1",
-                        (count, one) -> Integer.toString(Integer.parseInt(count) + 1));
+                        (count, _) -> Integer.toString(Integer.parseInt(count) + 1));
             }
         }
         return counts;

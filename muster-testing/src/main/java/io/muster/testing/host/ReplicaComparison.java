@@ -120,7 +120,7 @@ final class ReplicaComparison {
             throw violation("S20", error);
         }
         if (part > 0) {
-            List<Step> known = laterParts.computeIfAbsent(index, any -> new ArrayList<>());
+            List<Step> known = laterParts.computeIfAbsent(index, _ -> new ArrayList<>());
             if (part > known.size()) {
                 known.add(step);
             } else {

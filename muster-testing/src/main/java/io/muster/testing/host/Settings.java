@@ -41,7 +41,7 @@ public final class Settings implements AutoCloseable {
         Thread test = Thread.currentThread();
         ClassLoader common = test.getContextClassLoader();
         ClassLoader own = new URLClassLoader(new URL[0], common);
-        Config config = register(own, common, keys, key -> true);
+        Config config = register(own, common, keys, _ -> true);
         test.setContextClassLoader(own);
         return new Settings(config, () -> test.setContextClassLoader(common));
     }

@@ -156,7 +156,7 @@ final class WatchedGroup implements Group {
         CompletableFuture<BulkResult<byte[]>> answer = group.submitAll(commands, options);
         CallHistory.Call call = begin(commands.getFirst(), options);
         open.put(call, answer);
-        var unused = answer.whenComplete((results, failure) -> {
+        var _ = answer.whenComplete((results, failure) -> {
             open.remove(call);
             history.ended(call, first(results), failure instanceof CompletionException ? failure.getCause() : failure);
         });

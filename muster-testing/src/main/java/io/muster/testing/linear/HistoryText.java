@@ -41,8 +41,8 @@ final class HistoryText {
                 .append(' ');
         switch (operation.outcome()) {
             case Outcome.Ok ok -> line.append("ok ").append(value(ok.value()));
-            case Outcome.Failed failed -> line.append("failed");
-            case Outcome.Unknown unknown -> line.append("unknown");
+            case Outcome.Failed _ -> line.append("failed");
+            case Outcome.Unknown _ -> line.append("unknown");
         }
         return line.toString();
     }

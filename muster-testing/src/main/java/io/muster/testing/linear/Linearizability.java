@@ -62,7 +62,7 @@ public final class Linearizability {
     public static Verdict check(Model<?> model, History history, long stepsMax) {
         Map<String, List<Operation>> keys = new TreeMap<>();
         for (Operation each : history.operations()) {
-            keys.computeIfAbsent(each.action().key(), key -> new ArrayList<>()).add(each);
+            keys.computeIfAbsent(each.action().key(), _ -> new ArrayList<>()).add(each);
         }
         int operations = 0;
         int unknown = 0;

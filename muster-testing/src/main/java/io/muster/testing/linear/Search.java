@@ -112,9 +112,9 @@ final class Search<S> {
         this.stepsMax = stepsMax;
         for (Operation each : operations) {
             switch (each.outcome()) {
-                case Outcome.Ok ok -> finished.add(each);
-                case Outcome.Unknown open -> unknown.add(each);
-                case Outcome.Failed failed -> throw new IllegalStateException("'" + each + "' never took effect");
+                case Outcome.Ok _ -> finished.add(each);
+                case Outcome.Unknown _ -> unknown.add(each);
+                case Outcome.Failed _ -> throw new IllegalStateException("'" + each + "' never took effect");
             }
         }
         unknown.sort(Comparator.comparingLong(Operation::called));

@@ -218,7 +218,7 @@ public final class Caller {
         }
         node.call(running -> running.group(MusterNode.DEFAULT_GROUP)
                 .readAsync(ReadOptions.of(level, TIMEOUT), () -> new Seen(state.value(key), state.position()))
-                .whenComplete((seen, thrown) -> {
+                .whenComplete((seen, _) -> {
                     if (seen == null) {
                         read.refused = true;
                         read.recorded.failed();

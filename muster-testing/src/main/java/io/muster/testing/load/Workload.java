@@ -83,7 +83,7 @@ public final class Workload {
         this.oracles = oracles;
         this.recorder = new Recorder(world.scheduler()::now);
         this.mix = mix;
-        oracles.forEach(oracle -> levels.add(new TreeMap<>()));
+        oracles.forEach(_ -> levels.add(new TreeMap<>()));
         for (int i = 0; i < mix.clients; i++) {
             clients.add(new SimClient(this, world, i + 1, i % oracles.size(), false));
         }

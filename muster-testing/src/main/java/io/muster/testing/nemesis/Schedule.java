@@ -56,7 +56,7 @@ public final class Schedule {
         Map<String, List<Object>> done = new TreeMap<>();
         world.note("fault " + number + ": " + kind);
         world.trace().listen((who, what) -> {
-            List<Object> words = done.computeIfAbsent(who, first -> new ArrayList<>());
+            List<Object> words = done.computeIfAbsent(who, _ -> new ArrayList<>());
             if (!what.equals("")) {
                 words.add(what);
             }

@@ -107,7 +107,7 @@ public final class Swarm {
         }
         plannedFaults.sort(Comparator.comparingLong(PlannedFault::time));
         plannedFaults.forEach(this::await);
-        givingUp = world.nodes().stream().map(node -> schedule.next()).toList();
+        givingUp = world.nodes().stream().map(_ -> schedule.next()).toList();
         planned = schedule.next();
         restartDownNodes();
     }

@@ -229,7 +229,7 @@ public final class NodeProcess {
     private void signal(String name) {
         try {
             // Use the shell built-in, because minimal systems have no kill executable.
-            String unused = run("sh", "-c", "kill -s " + name + " \"$0\"", pid(process()));
+            String _ = run("sh", "-c", "kill -s " + name + " \"$0\"", pid(process()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot send " + name + " to node " + id, e);
         }

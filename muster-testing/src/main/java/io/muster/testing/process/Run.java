@@ -193,7 +193,7 @@ public final class Run implements AutoCloseable {
             progress.await(WRITES_BETWEEN_FAULTS);
             Strike strike = nemesis.strike(new Scene(cluster, progress, random));
             switch (strike) {
-                case Strike.Happened happened -> faults.merge(nemesis.kind(), 1, Integer::sum);
+                case Strike.Happened _ -> faults.merge(nemesis.kind(), 1, Integer::sum);
                 case Strike.Skipped skip -> skip(nemesis.kind(), skip.why());
             }
             failIfBroken();
@@ -260,7 +260,7 @@ public final class Run implements AutoCloseable {
             workloads.forEach(workload -> workload.check(cluster));
             cluster.awaitEqualDigests();
             leaks.demandNone();
-            List<Path> unused = histories.write();
+            List<Path> _ = histories.write();
             kept = true;
         } catch (AssertionError | RuntimeException e) {
             throw failure("", e);
@@ -297,7 +297,7 @@ public final class Run implements AutoCloseable {
     public void close() {
         stop();
         if (!kept) {
-            List<Path> unused = histories.write();
+            List<Path> _ = histories.write();
         }
     }
 

@@ -23,7 +23,7 @@ public final class Link {
     private final List<Pump> pumps = new ArrayList<>();
     private Shape shape = Shape.PASS;
     /** Observes the bytes that enter this link. */
-    private volatile Consumer<byte[]> tap = bytes -> {};
+    private volatile Consumer<byte[]> tap = _ -> {};
 
     /**
      * The number of bytes that may still pass before {@link #cutAfter} resets a connection, or -1 if no reset is
@@ -65,7 +65,7 @@ public final class Link {
      */
     public void pass() {
         List<Pump> torn = new ArrayList<>();
-        change(old -> {
+        change(_ -> {
             pumps.stream().filter(Pump::hasGap).forEach(torn::add);
             cutIn = -1;
             return Shape.PASS;

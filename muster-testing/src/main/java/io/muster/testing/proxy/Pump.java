@@ -203,7 +203,7 @@ final class Pump {
                 if (wait <= 0 && head != null) {
                     return chunk(shape, head);
                 }
-                long unused = link.changed.awaitNanos(wait);
+                long _ = link.changed.awaitNanos(wait);
             }
             return null;
         } finally {

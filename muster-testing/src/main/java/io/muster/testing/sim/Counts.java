@@ -20,7 +20,7 @@ public final class Counts {
 
     /** Adds to the named counter. */
     public void add(String what, long times) {
-        counts.computeIfAbsent(what, name -> new long[1])[0] += times;
+        counts.computeIfAbsent(what, _ -> new long[1])[0] += times;
     }
 
     /** Adds all counts of another run. */

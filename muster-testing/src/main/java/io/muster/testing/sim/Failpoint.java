@@ -172,27 +172,27 @@ public enum Failpoint {
 
     static Failpoint sending(Message message) {
         return switch (message) {
-            case Message.Append append -> SEND_APPEND;
-            case Message.AppendReply reply -> SEND_APPEND_REPLY;
+            case Message.Append _ -> SEND_APPEND;
+            case Message.AppendReply _ -> SEND_APPEND_REPLY;
             case Message.Vote vote -> vote.pre() ? SEND_PRE_VOTE : SEND_VOTE;
             case Message.VoteReply reply -> reply.pre() ? SEND_PRE_VOTE_REPLY : SEND_VOTE_REPLY;
-            case Message.Heartbeat heartbeat -> SEND_HEARTBEAT;
-            case Message.HeartbeatReply reply -> SEND_HEARTBEAT_REPLY;
-            case Message.SnapshotOffer offer -> SEND_SNAPSHOT_OFFER;
-            case Message.TimeoutNow now -> SEND_TIMEOUT_NOW;
-            case Message.ReadIndex read -> SEND_READ_INDEX;
-            case Message.ReadIndexReply reply -> SEND_READ_INDEX_REPLY;
+            case Message.Heartbeat _ -> SEND_HEARTBEAT;
+            case Message.HeartbeatReply _ -> SEND_HEARTBEAT_REPLY;
+            case Message.SnapshotOffer _ -> SEND_SNAPSHOT_OFFER;
+            case Message.TimeoutNow _ -> SEND_TIMEOUT_NOW;
+            case Message.ReadIndex _ -> SEND_READ_INDEX;
+            case Message.ReadIndexReply _ -> SEND_READ_INDEX_REPLY;
         };
     }
 
     static Failpoint sending(Call call) {
         return switch (call) {
-            case Call.Propose propose -> SEND_PROPOSE;
-            case Call.Reply reply -> SEND_REPLY;
-            case Call.SnapshotAsk ask -> SEND_SNAPSHOT_ASK;
-            case Call.SnapshotPiece piece -> SEND_SNAPSHOT_PIECE;
-            case Call.SnapshotHeld held -> SEND_SNAPSHOT_HELD;
-            case DirectCall direct -> throw new IllegalArgumentException("a direct call has no failpoint");
+            case Call.Propose _ -> SEND_PROPOSE;
+            case Call.Reply _ -> SEND_REPLY;
+            case Call.SnapshotAsk _ -> SEND_SNAPSHOT_ASK;
+            case Call.SnapshotPiece _ -> SEND_SNAPSHOT_PIECE;
+            case Call.SnapshotHeld _ -> SEND_SNAPSHOT_HELD;
+            case DirectCall _ -> throw new IllegalArgumentException("a direct call has no failpoint");
         };
     }
 

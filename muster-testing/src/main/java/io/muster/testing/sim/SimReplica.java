@@ -154,22 +154,22 @@ final class SimReplica extends ReplicaNodeView {
 
     private void look(Effect effect) {
         switch (effect) {
-            case Write.TruncateSuffix truncate -> node.count("suffixes cut");
-            case Write.CompactPrefix compact -> node.count("prefixes compacted");
-            case Effect.Fetch fetch -> node.count("fetches");
-            case Effect.FetchSnapshot fetch -> node.count("snapshots asked for");
+            case Write.TruncateSuffix _ -> node.count("suffixes cut");
+            case Write.CompactPrefix _ -> node.count("prefixes compacted");
+            case Effect.Fetch _ -> node.count("fetches");
+            case Effect.FetchSnapshot _ -> node.count("snapshots asked for");
             case Effect.Restore restore -> {
                 group.checkers().restoring(this, restore.mark());
                 node.count("snapshots installed");
             }
-            case Effect.Distrust lost -> node.count("voters that had lost entries");
-            case Effect.Began begun -> node.count("changes and transfers begun");
+            case Effect.Distrust _ -> node.count("voters that had lost entries");
+            case Effect.Began _ -> node.count("changes and transfers begun");
             case Effect.RefuseRequest refused ->
                 node.count("changes and transfers refused: "
                         + refused.refusal().getClass().getSimpleName());
             case Effect.Apply apply -> applying(apply.entries());
             case Effect.AnswerRead answer -> group.checkers().answering(this, answer.read(), answer.index());
-            case Effect.RefuseRead refused -> node.count("reads refused");
+            case Effect.RefuseRead _ -> node.count("reads refused");
             case Effect.RefuseProposal refused ->
                 node.count("proposals refused: " + refused.refusal().getClass().getSimpleName());
             case Effect.Announce announce -> {
@@ -180,10 +180,10 @@ final class SimReplica extends ReplicaNodeView {
                     }
                 }
             }
-            case Write.Append append -> {}
-            case Write.SaveHardState save -> {}
-            case Effect.Send send -> {}
-            case Effect.Accepted accepted -> {}
+            case Write.Append _ -> {}
+            case Write.SaveHardState _ -> {}
+            case Effect.Send _ -> {}
+            case Effect.Accepted _ -> {}
             case Effect.Halt halt ->
                 throw new IllegalStateException("a halt should have been handled earlier: " + halt);
         }

@@ -57,7 +57,7 @@ final class SimTask extends Thread {
         try {
             if (!killed) {
                 node.world().logAs(node);
-                var unused = ThreadClock.use(node.clock());
+                var _ = ThreadClock.use(node.clock());
                 body.run();
             }
         } catch (SimCrash e) {

@@ -57,7 +57,7 @@ final class SimTasks {
         jobs.addLast(job);
         SimTask free = idle.pollLast();
         if (free == null) {
-            var unused = start(name, this::serve, failure -> node.scheduler().fail(new IllegalStateException(failure)));
+            var _ = start(name, this::serve, failure -> node.scheduler().fail(new IllegalStateException(failure)));
         } else {
             free.wake();
         }
@@ -149,7 +149,7 @@ final class SimTasks {
             throws InterruptedException, ExecutionException, TimeoutException {
         if (SimHost.onTask() && !future.isDone()) {
             SimTask self = (SimTask) Thread.currentThread();
-            var unused = future.whenComplete((value, failure) -> self.wake());
+            var _ = future.whenComplete((_, _) -> self.wake());
         }
         long deadline = incarnation.nanoTime() + nanos;
         while (!future.isDone()) {

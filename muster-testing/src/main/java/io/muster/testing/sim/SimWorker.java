@@ -262,7 +262,7 @@ final class SimWorker implements Worker {
             return true;
         }
         if (caller != null) {
-            var unused = closed.thenRun(caller::wake);
+            var _ = closed.thenRun(caller::wake);
         }
         long deadline = run.nanoTime() + nanos;
         while (!ended && deadline - run.nanoTime() > 0) {

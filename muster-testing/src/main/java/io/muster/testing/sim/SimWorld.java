@@ -264,7 +264,7 @@ public final class SimWorld {
      * group id is first seen.
      */
     SimGroup created(int id) {
-        return created.computeIfAbsent(id, any -> {
+        return created.computeIfAbsent(id, _ -> {
             SimGroup group = new SimGroup("group #" + Integer.toHexString(id));
             nodes.forEach(node -> group.join(new SimReplica(node, group)));
             return group;
@@ -277,7 +277,7 @@ public final class SimWorld {
     }
 
     MusterConfig config(SimNode node) {
-        return configs.computeIfAbsent(node.index(), index -> SimConfig.of(options, node.name(), false));
+        return configs.computeIfAbsent(node.index(), _ -> SimConfig.of(options, node.name(), false));
     }
 
     /** Adds the named Raft groups to the simulation and to all of its nodes. Groups that already exist are skipped. */

@@ -93,22 +93,22 @@ public final class Trace {
 
     private static int numberOf(Input input) {
         return switch (input) {
-            case Input.Tick tick -> 1;
-            case Input.Received received -> 2;
-            case Input.Proposed proposed -> 3;
-            case Input.ReadAsked asked -> 4;
-            case Input.Persisted persisted -> 5;
-            case Input.Fetched fetched -> 6;
-            case Input.Applied applied -> 7;
-            case Input.PeerUnreachable peer -> 8;
-            case Input.PeerReachable peer -> 9;
-            case Input.MembershipAsked asked -> 10;
-            case Input.TransferAsked asked -> 11;
-            case Input.SnapshotTaken taken -> 12;
-            case Input.SnapshotFetched fetched -> 13;
-            case Input.PeerSilent peer -> 14;
-            case Input.StoodStill still -> 15;
-            case Input.Disowned disowned -> 16;
+            case Input.Tick _ -> 1;
+            case Input.Received _ -> 2;
+            case Input.Proposed _ -> 3;
+            case Input.ReadAsked _ -> 4;
+            case Input.Persisted _ -> 5;
+            case Input.Fetched _ -> 6;
+            case Input.Applied _ -> 7;
+            case Input.PeerUnreachable _ -> 8;
+            case Input.PeerReachable _ -> 9;
+            case Input.MembershipAsked _ -> 10;
+            case Input.TransferAsked _ -> 11;
+            case Input.SnapshotTaken _ -> 12;
+            case Input.SnapshotFetched _ -> 13;
+            case Input.PeerSilent _ -> 14;
+            case Input.StoodStill _ -> 15;
+            case Input.Disowned _ -> 16;
         };
     }
 

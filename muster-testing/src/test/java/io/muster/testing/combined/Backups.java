@@ -24,7 +24,7 @@ final class Backups implements AutoCloseable {
         int least = run.history.length();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         run.coverage.observe(Mechanism.BACKUP);
-        var unused = run.cluster.command(id, "backup", admin -> admin.backup(out, Duration.ofSeconds(5)), failure -> {
+        var _ = run.cluster.command(id, "backup", admin -> admin.backup(out, Duration.ofSeconds(5)), failure -> {
             run.coverage.observe(Mechanism.BACKUP);
             if (failure == null) {
                 backup = out.toByteArray();

@@ -240,7 +240,7 @@ final class Callers {
         }
         Ledger process = cluster.ledger(id);
         int began = restores;
-        var unused = answer.whenComplete((result, thrown) -> {
+        var _ = answer.whenComplete((result, thrown) -> {
             Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
             if (!process.isRunning() || began != restores) {
                 return;

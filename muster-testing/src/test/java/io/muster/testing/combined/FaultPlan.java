@@ -531,7 +531,7 @@ final class FaultPlan {
         if (!holders.isEmpty()) {
             String target = dice.any(holders);
             cluster.disturb("transfer the leadership to " + target);
-            var unused = cluster.command(
+            var _ = cluster.command(
                     dice.any(holders),
                     "transfer",
                     admin -> admin.transfer(Cluster.GROUP, target, Duration.ofSeconds(2)),

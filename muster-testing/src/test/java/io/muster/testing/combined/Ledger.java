@@ -163,7 +163,7 @@ final class Ledger implements HandlerTraits.Provider, ApplicationCode {
             throw new StackOverflowError();
         }
         if (LoadPeaks.isSlow(write) && !run.cluster.isStopping(node)) {
-            var unused = block(Effect.NEAR_LIMIT_IGNORING_INTERRUPTS, LoadPeaks.WRITE_MILLIS);
+            var _ = block(Effect.NEAR_LIMIT_IGNORING_INTERRUPTS, LoadPeaks.WRITE_MILLIS);
         }
         if (effect == null || block(effect, run.writeFaults.millisOf(write, node))) {
             run.writeFaults.onReturned(write, this, context.index());
@@ -371,7 +371,7 @@ final class Ledger implements HandlerTraits.Provider, ApplicationCode {
     public long comparedDigest() {
         if (run.setup.digestMillis > 0 && !run.cluster.isStopping(node)) {
             run.coverage.count("slow digests");
-            var unused = block(Effect.SLOW, run.setup.digestMillis);
+            var _ = block(Effect.SLOW, run.setup.digestMillis);
         }
         return digest();
     }

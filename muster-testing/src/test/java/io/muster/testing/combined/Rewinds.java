@@ -44,7 +44,7 @@ final class Rewinds {
         }
         String id = dice.any(members);
         Acknowledged write = dice.any(writes);
-        var unused = dice.oneIn(5)
+        var _ = dice.oneIn(5)
                 ? run.cluster.command(id, "compact", admin -> admin.compact(Cluster.GROUP, TIMEOUT), failure -> {})
                 : run.cluster.command(id, "rewind to " + write.index, admin -> rewind(id, admin, write), this::onEnd);
     }

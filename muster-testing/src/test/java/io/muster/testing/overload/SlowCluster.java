@@ -116,7 +116,7 @@ final class SlowCluster implements AutoCloseable {
         int write = ++writes;
         Duration began = sim.now();
         CompletableFuture<CommandResult> call = group(id).submit(command(write, millis), WriteOptions.of(timeout));
-        var unused = call.whenComplete((result, thrown) -> {
+        var _ = call.whenComplete((result, thrown) -> {
             if (thrown == null) {
                 answered.add(write);
                 onAnswer.run();

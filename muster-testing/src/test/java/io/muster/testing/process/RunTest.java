@@ -79,7 +79,7 @@ class RunTest {
 
         @Override
         public void step(Caller caller) {
-            Answer unused = caller.read(node -> node.get("/mistyped"));
+            Answer _ = caller.read(node -> node.get("/mistyped"));
         }
 
         @Override

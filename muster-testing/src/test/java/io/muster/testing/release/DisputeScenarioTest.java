@@ -349,7 +349,7 @@ class DisputeScenarioTest {
         told.put("first", sim.node("n4").group(GROUP).<Long>write("first", TIMEOUT));
         sim.partition("n4");
         for (int i = 0; i < 100; i++) {
-            var unused = sim.node("n4").group(GROUP).writeAsync("uncommitted " + i, TIMEOUT);
+            var _ = sim.node("n4").group(GROUP).writeAsync("uncommitted " + i, TIMEOUT);
             sim.runFor(Duration.ofMillis(3));
         }
         long tail = sim.node("n4").glance(GROUP).lastIndex();

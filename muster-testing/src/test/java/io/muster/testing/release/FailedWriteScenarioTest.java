@@ -241,7 +241,7 @@ class FailedWriteScenarioTest {
         long bad = failingUnlessOnOther(runs);
         var call = submitAndLoseOther(bad);
         for (int i = 0; i < 10; i++) {
-            var unused = cluster.write(leader);
+            var _ = cluster.write(leader);
             cluster.sim.runFor(Duration.ofMillis(20));
         }
         failure(call);

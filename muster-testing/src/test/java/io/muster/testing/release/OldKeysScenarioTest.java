@@ -227,7 +227,7 @@ class OldKeysScenarioTest {
             for (String id : sim.ids()) {
                 cluster.deploy(id, build);
                 for (int steps = random.nextInt(150); steps > 0 && !progress(id).startsWith("copying"); steps--) {
-                    var unused = write(sim.ids().get(random.nextInt(sim.ids().size())));
+                    var _ = write(sim.ids().get(random.nextInt(sim.ids().size())));
                     sim.runFor(Duration.ofMillis(random.nextInt(30)));
                 }
                 String victim = sim.ids().get(random.nextInt(sim.ids().size()));

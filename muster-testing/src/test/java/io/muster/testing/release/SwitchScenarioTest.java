@@ -141,7 +141,7 @@ class SwitchScenarioTest {
 
         cluster.await("the switch", () -> {
             for (int i = 0; i < 3; i++) {
-                var unused = cluster.write("n1");
+                var _ = cluster.write("n1");
             }
             return cluster.isActive("n1", B);
         });

@@ -127,7 +127,7 @@ final class TallyCluster implements AutoCloseable {
             return;
         }
         Duration began = sim.now();
-        var unused = add("n1", 1).whenComplete((sum, failure) -> {
+        var _ = add("n1", 1).whenComplete((sum, failure) -> {
             failedCalls += failure == null ? 0 : 1;
             slowestCall = Collections.max(List.of(slowestCall, sim.now().minus(began)));
         });

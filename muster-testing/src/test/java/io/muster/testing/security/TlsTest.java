@@ -196,7 +196,7 @@ class TlsTest {
             }
             nodes.values().forEach(node -> write(node, PLANTED));
             byte[] large = PLANTED.repeat(50_000).getBytes(StandardCharsets.UTF_8);
-            var unused = nodes.get(2).requests().serve("echo", CompletableFuture::completedFuture);
+            var _ = nodes.get(2).requests().serve("echo", CompletableFuture::completedFuture);
             List<CompletableFuture<byte[]>> echoes = Stream.generate(
                             () -> nodes.get(1).requests().send("n2", "echo", large, Probe.TIMEOUT))
                     .limit(4)

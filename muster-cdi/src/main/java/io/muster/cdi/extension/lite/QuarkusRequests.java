@@ -36,7 +36,7 @@ final class QuarkusRequests {
                     Proxy.newProxyInstance(
                             manager.getClassLoader(),
                             new Class<?>[] {field.getType()},
-                            (proxy, method, arguments) -> call(source, method, arguments)));
+                            (_, method, arguments) -> call(source, method, arguments)));
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.log(
                     Level.WARNING,

@@ -28,7 +28,7 @@ final class SubclassCheck {
         Problems problems = new Problems();
         classes.forEach(problems.places()::add);
 
-        lifecycle.createFacades(container, type -> true).forEach((bean, facade) -> new InterceptionGaps(
+        lifecycle.createFacades(container, _ -> true).forEach((bean, facade) -> new InterceptionGaps(
                         bean.javaClass(), facade.getClass(), method -> bean.routes(method) && !isCallback(method))
                 .report(problems));
         for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {

@@ -27,7 +27,7 @@ public record Deployment(MusterConfig config, List<ReplicatedBean<?>> beans) {
     public Map<String, List<ReplicatedBean<?>>> byGroup() {
         Map<String, List<ReplicatedBean<?>>> byGroup = new TreeMap<>();
         for (ReplicatedBean<?> bean : beans) {
-            byGroup.computeIfAbsent(bean.group(), group -> new ArrayList<>()).add(bean);
+            byGroup.computeIfAbsent(bean.group(), _ -> new ArrayList<>()).add(bean);
         }
         return byGroup;
     }

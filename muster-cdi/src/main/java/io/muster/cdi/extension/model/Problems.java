@@ -228,7 +228,7 @@ public final class Problems {
     private List<String> entries(boolean stopping) {
         Map<String, List<DeploymentProblem>> byCause = new LinkedHashMap<>();
         found.stream().filter(problem -> !isCovered(problem, found)).forEach(problem -> byCause.computeIfAbsent(
-                        problem.cause(), cause -> new ArrayList<>())
+                        problem.cause(), _ -> new ArrayList<>())
                 .add(problem));
         ReviewLines reviews = new ReviewLines(places, found);
         List<String> entries = new ArrayList<>();

@@ -29,7 +29,7 @@ final class ReviewLines {
         this.places = places;
         for (DeploymentProblem problem : all) {
             if (problem.severity() != Severity.ERROR && problem.severity() != Severity.ADVICE) {
-                places.reviewable(problem.where()).forEach(each -> codes.computeIfAbsent(each, any -> new TreeSet<>())
+                places.reviewable(problem.where()).forEach(each -> codes.computeIfAbsent(each, _ -> new TreeSet<>())
                         .add(problem.code()));
             }
         }
@@ -48,7 +48,7 @@ final class ReviewLines {
         Map<String, List<String>> byLine = new LinkedHashMap<>();
         Stream.concat(own.stream(), same.stream().flatMap(each -> places.reviewable(each.where()).stream()))
                 .distinct()
-                .forEach(each -> byLine.computeIfAbsent(line(each, shown), any -> new ArrayList<>())
+                .forEach(each -> byLine.computeIfAbsent(line(each, shown), _ -> new ArrayList<>())
                         .add(own.equals(List.of(each)) && isNamed(each, shown.where()) ? kind(each) : name(each)));
         return (shown.severity() == Severity.HAZARD ? ". If the analysis is wrong" : ". If it is safe")
                 + ", annotate "

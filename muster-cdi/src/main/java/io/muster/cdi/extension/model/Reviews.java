@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides which {@link DeterminismReviewed} annotations silence one run of a check. Thread-safe. */
 public final class Reviews {
     /** Lets each review count. */
-    public static final Reviews ALL = new Reviews(reason -> true);
+    public static final Reviews ALL = new Reviews(_ -> true);
 
     private static final Pattern NUMBER = Pattern.compile("\\b1\\d{3}\\b");
 
@@ -87,7 +87,7 @@ public final class Reviews {
 
     private static Problems rerun(Problems before, Set<String> reasons, BiFunction<Reviews, Problems, ?> check) {
         Problems trial = before.trial();
-        var unused = check.apply(new Reviews(reasons::contains), trial);
+        var _ = check.apply(new Reviews(reasons::contains), trial);
         return trial;
     }
 }

@@ -58,7 +58,7 @@ public final class StartupCalls {
     private static void repeat(List<Call> recorded) {
         for (Call call : recorded) {
             try {
-                var unused = call.code.call();
+                var _ = call.code.call();
             } catch (Exception e) {
                 throw new IllegalStateException(
                         "the reset cannot repeat the application's call of " + call.name

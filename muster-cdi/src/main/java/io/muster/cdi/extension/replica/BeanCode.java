@@ -81,7 +81,7 @@ public final class BeanCode {
         if (raw instanceof Class<?> produced
                 && !produced.isAssignableFrom(owner)
                 && (produced.getClassLoader() != null || isOfApplication(owner))) {
-            producers.computeIfAbsent(produced, any -> new ArrayList<>()).add(owner);
+            producers.computeIfAbsent(produced, _ -> new ArrayList<>()).add(owner);
         }
     }
 

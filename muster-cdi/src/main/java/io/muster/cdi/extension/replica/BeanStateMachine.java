@@ -180,9 +180,9 @@ public final class BeanStateMachine implements HandlerTraits.Provider, Inspectab
     private void checkReadable(byte[] command) {
         if (BeanImport.is(command)) {
             BeanImport lines = BeanImport.decode(command);
-            var unused = lines.convert(state.fieldsOf(lines.target(beans)));
+            var _ = lines.convert(state.fieldsOf(lines.target(beans)));
         } else {
-            var unused = table.decode(command, 0);
+            var _ = table.decode(command, 0);
         }
     }
 

@@ -188,7 +188,7 @@ public final class CallObserver {
             return;
         }
         // Only this replica makes the copies, so their constructors must not draw from the sequence of the entry.
-        var unused = ReplayScope.outside(() -> {
+        var _ = ReplayScope.outside(() -> {
             try {
                 saved.checkFields();
                 fields(bean).forEach((field, value) -> checkCopy(method, field, value));
@@ -240,7 +240,7 @@ public final class CallObserver {
     public void beforeWrite(@Nullable Object[] arguments) {
         copies.onWrite(arguments);
         copies.onCall(fails);
-        failAt(finding -> true);
+        failAt(_ -> true);
     }
 
     /**
@@ -270,7 +270,7 @@ public final class CallObserver {
 
     /** Returns the contents of a bean's group, or null if this call is not checked. */
     private @Nullable Contents smallState(ReplicatedBean<?> bean, BeanMethod method) {
-        AtomicLong budget = budgets.computeIfAbsent(method.where(), any -> new AtomicLong(BUDGET));
+        AtomicLong budget = budgets.computeIfAbsent(method.where(), _ -> new AtomicLong(BUDGET));
         if (budget.incrementAndGet() < 0
                 || reviews.covers(bean.javaClass())
                 || reviews.covers(method.invoker().method())) {

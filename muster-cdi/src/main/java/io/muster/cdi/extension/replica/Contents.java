@@ -89,7 +89,7 @@ final class Contents {
         if (value instanceof Enum || (Classes.isOfJdk(value.getClass()) && isScalar(value))) {
             // The text also captures a mutable value, such as an AtomicLong.
             values.add(new Part(part.field(), value instanceof Enum<?> constant ? constant.name() : value.toString()));
-        } else if (visited.computeIfAbsent(part.field(), any -> Collections.newSetFromMap(new IdentityHashMap<>()))
+        } else if (visited.computeIfAbsent(part.field(), _ -> Collections.newSetFromMap(new IdentityHashMap<>()))
                 .add(value)) {
             objects.add(value);
             parts(part.field(), value).forEach(inner -> add(inner, depth + 1));

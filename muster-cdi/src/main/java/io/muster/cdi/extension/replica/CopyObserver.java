@@ -176,7 +176,7 @@ final class CopyObserver {
             Result result = all.next();
             boolean old = results.size() > RESULTS_MAX || calls - result.call() > CALLS_MAX;
             Optional<String> lost =
-                    old || eagerly ? result.change().filter(any -> result.isDropped()) : Optional.empty();
+                    old || eagerly ? result.change().filter(_ -> result.isDropped()) : Optional.empty();
             lost.ifPresent(onDropped);
             if (old || lost.isPresent()) {
                 all.remove();

@@ -31,7 +31,7 @@ public interface InjectionTargets {
                 Bean<T> owner = UninterceptedType.withoutStereotypes(bean);
                 return (InjectionTarget<T>) validated.computeIfAbsent(
                         type.getJavaClass(),
-                        any -> container.get().getInjectionTargetFactory(type).createInjectionTarget(owner));
+                        _ -> container.get().getInjectionTargetFactory(type).createInjectionTarget(owner));
             }
 
             @Override

@@ -19,7 +19,7 @@ final class RequestPropagation {
 
     private final Optional<Class<?>> helidon = load(HELIDON + "s");
     private final Optional<Class<?>> helidonContext = load(HELIDON);
-    private final Optional<Class<?>> quarkus = load("io.quarkus.arc.Arc").flatMap(arc -> load(THREAD_CONTEXT));
+    private final Optional<Class<?>> quarkus = load("io.quarkus.arc.Arc").flatMap(_ -> load(THREAD_CONTEXT));
 
     private static Optional<Class<?>> load(String name) {
         return Classes.load(name, RequestPropagation.class);

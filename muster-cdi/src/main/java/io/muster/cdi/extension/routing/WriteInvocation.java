@@ -74,7 +74,7 @@ public final class WriteInvocation {
             return new WriteInvocation(caller.scope(), method.where(), timeout);
         }
         WriteInvocation attempt = (WriteInvocation) call.getContextData()
-                .computeIfAbsent(NAME, name -> new WriteInvocation(caller.scope(), method.where(), timeout));
+                .computeIfAbsent(NAME, _ -> new WriteInvocation(caller.scope(), method.where(), timeout));
         attempt.begin();
         return attempt;
     }

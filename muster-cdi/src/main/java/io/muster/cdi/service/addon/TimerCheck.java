@@ -70,7 +70,7 @@ final class TimerCheck {
 
     private void walk(Class<?> bean, Method timer, InjectedBeans injected) {
         ReceiverWalk walk =
-                new ReceiverWalk(injected::of, (method, body, calls) -> calls.forEach(this::inspect), this::follow);
+                new ReceiverWalk(injected::of, (_, _, calls) -> calls.forEach(this::inspect), this::follow);
         visit(walk, bean, timer);
         for (Class<?> event = fired.poll(); event != null; event = fired.poll()) {
             for (Class<?> observer : beans) {
@@ -86,7 +86,7 @@ final class TimerCheck {
     /** Visits what a method reaches. The walk knows only declared types, so the data flow follows the collections. */
     private void visit(ReceiverWalk walk, Class<?> bean, Method method) {
         walk.from(bean, method);
-        DataFlow flow = new LocalFields(bean, code, values, (type, field) -> true).flowAtAnyTime(bean, method);
+        DataFlow flow = new LocalFields(bean, code, values, (_, _) -> true).flowAtAnyTime(bean, method);
         try {
             flow.analyze(method, bean, new HeapObject.Shared(bean, true));
         } catch (IOException | RuntimeException | LinkageError e) {

@@ -83,7 +83,7 @@ final class TransactionCheck {
                 .sorted(Comparator.comparing(Method::toString))
                 .toList();
         ReceiverWalk walk =
-                new ReceiverWalk(injected::of, (method, body, calls) -> calls.forEach(this::inspect), this::follow);
+                new ReceiverWalk(injected::of, (_, _, calls) -> calls.forEach(this::inspect), this::follow);
         for (Method method : transactional) {
             origin = bean.getSimpleName() + "." + method.getName();
             walk.from(bean, method);

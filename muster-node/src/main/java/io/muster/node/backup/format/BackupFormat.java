@@ -102,7 +102,7 @@ public final class BackupFormat {
      * read is also written to {@code copy}.
      */
     public static Backup verify(InputStream in, OutputStream copy) {
-        return read(in, copy, null, (part, chunk, last) -> {});
+        return read(in, copy, null, (_, _, _) -> {});
     }
 
     /**
@@ -110,7 +110,7 @@ public final class BackupFormat {
      * that one of {@code keys} decrypts it.
      */
     public static Backup verify(InputStream in, BackupKeys keys) {
-        return read(in, OutputStream.nullOutputStream(), keys, (part, chunk, last) -> {});
+        return read(in, OutputStream.nullOutputStream(), keys, (_, _, _) -> {});
     }
 
     /**

@@ -64,7 +64,7 @@ public record BackupSchedule(Schedule times, Path directory, int keep, BackupTar
 
     /** Makes a node a candidate for writing the backups. */
     public void register(ClusterSchedules schedules, MusterNode node) {
-        schedules.register(NAME, times, run -> {
+        schedules.register(NAME, times, _ -> {
             try {
                 write(node);
             } catch (MusterException e) {

@@ -63,7 +63,7 @@ public final class CollectionHistory implements Rewindable {
             case DataCommand.Named named -> {
                 String kind = named.getClass().getSimpleName();
                 yield new Rewindable.Call(
-                        named.name(), Character.toLowerCase(kind.charAt(0)) + kind.substring(1), excerpt -> Map.of());
+                        named.name(), Character.toLowerCase(kind.charAt(0)) + kind.substring(1), _ -> Map.of());
             }
             default -> null;
         };

@@ -94,7 +94,7 @@ public final class CollectionLines implements JsonLines.Part {
         return codec == null
                 ? Stream.empty()
                 : Stream.of(() -> {
-                    var unused = codec.decodeStored(bytes.array());
+                    var _ = codec.decodeStored(bytes.array());
                 });
     }
 

@@ -143,7 +143,7 @@ public final class CollectionTypes {
     Shape shape(Class<?> kind, Type... arguments) {
         List<Type> key =
                 Stream.concat(Stream.<Type>of(kind), Stream.of(arguments)).toList();
-        return shapes.computeIfAbsent(key, unused -> build(kind, arguments));
+        return shapes.computeIfAbsent(key, _ -> build(kind, arguments));
     }
 
     private synchronized Shape build(Class<?> kind, Type[] arguments) {

@@ -148,7 +148,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
         ServiceGroup<DataCommand, DataReply> group = running().group();
         Optional<CollectionLines> lines = group.group()
                 .read(Consistency.LINEARIZABLE, group.options().timeout(), () -> {
-                    var contents = new CollectionContents(state.table(), types, LogClock.now(group.host()), any -> {});
+                    var contents = new CollectionContents(state.table(), types, LogClock.now(group.host()), _ -> {});
                     return contents.info(name).map(contents::all);
                 });
         return lines.map(CollectionLines::decoders).orElseGet(Stream::empty);

@@ -77,7 +77,7 @@ final class DataReads {
                 "version",
                 Boolean.class,
                 Long.class,
-                none -> table.versionOf(group.node().glance(DataState.GROUP).appliedIndex()));
+                _ -> table.versionOf(group.node().glance(DataState.GROUP).appliedIndex()));
     }
 
     ChangeFeed feed() {

@@ -45,7 +45,7 @@ final class DataSpace {
                 "space",
                 Boolean.class,
                 Usage.class,
-                none -> new Usage(
+                _ -> new Usage(
                         table.bytes(),
                         table.anyExpired(LogClock.now(group.host())),
                         limit.maxBytes() < limit.ceiling() ? limit.maxBytes() : 0));

@@ -117,16 +117,16 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
                 table.removals().addAll(loads.name(), table.versionOf(context.index()));
                 yield DONE;
             }
-            case DataCommand.RecordRemovals begin -> {
+            case DataCommand.RecordRemovals _ -> {
                 table.removals().begin(table.versionOf(context.index()));
                 yield DONE;
             }
-            case DataCommand.Upgrade upgrade -> DONE;
+            case DataCommand.Upgrade _ -> DONE;
             case DataCommand.SetClock set -> {
                 tables.clock().set(set.reading(), context);
                 yield DONE;
             }
-            case DataCommand.Tick tick -> table.expire(context);
+            case DataCommand.Tick _ -> table.expire(context);
             case DataCommand.Splice splice -> lists.splice(splice, context);
             case DataCommand.Swap swap -> lists.swap(swap, context);
             case DataCommand.Truncate truncate -> lists.truncate(truncate, context);

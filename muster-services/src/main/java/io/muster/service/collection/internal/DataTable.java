@@ -142,7 +142,7 @@ final class DataTable {
     }
 
     private void index(EntryId id, @Nullable Row before, @Nullable Row after) {
-        Content content = contents.computeIfAbsent(id.name(), name -> new Content());
+        Content content = contents.computeIfAbsent(id.name(), _ -> new Content());
         bytes.addAndGet(weight(id.key(), after) - weight(id.key(), before));
         Usage without = content.usage.plus(-1, id.key(), before);
         content.usage = without.plus(1, id.key(), after);

@@ -143,7 +143,7 @@ final class Element<T> {
     void requireWhole(@Nullable Bytes bytes) {
         if (bytes != null && mayChange) {
             try {
-                var unused = builds.<@Nullable T>read(() -> codec.decode(bytes.array()));
+                var _ = builds.<@Nullable T>read(() -> codec.decode(bytes.array()));
             } catch (MalformedValueException notNewer) {
                 // Ignored: the caller gets this failure if it decodes the value.
             }

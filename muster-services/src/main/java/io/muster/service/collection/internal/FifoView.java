@@ -73,7 +73,7 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
         }
         Delivery<E> taken = new Taken<>(access, values, delivered);
         if (newer(delivered.value())) {
-            var unused = taken.release();
+            var _ = taken.release();
             return Optional.empty();
         }
         return Optional.of(taken);

@@ -102,7 +102,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
         DataQuery.Entry present =
                 elements.mayRefuse() ? access.beforeDisplacing(new DataQuery.AtIndex(index, fromEnd)) : null;
         if (present != null) {
-            var unused = decoder.apply(present.value());
+            var _ = decoder.apply(present.value());
         }
     }
 
@@ -328,7 +328,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
 
     private <T> Iterator<T> iterator(Function<Bytes, T> decode) {
         AtomicInteger next = new AtomicInteger();
-        return new PageIterator<Bytes>(last -> access.read(new DataQuery.FromIndex(next.get())).entries().stream()
+        return new PageIterator<Bytes>(_ -> access.read(new DataQuery.FromIndex(next.get())).entries().stream()
                         .map(DataQuery.Entry::value)
                         .toList())
                 .decoded(

@@ -38,7 +38,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
     private void check(DataQuery query, Function<DataReply.Item, Item<K, V>> decoder) {
         DataQuery.Entry present = mayRefuse() ? access.beforeDisplacing(query) : null;
         if (present != null) {
-            var unused = decoder.apply(present.item());
+            var _ = decoder.apply(present.item());
         }
     }
 
@@ -84,7 +84,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         DataQuery.Entry lowest = access.beforeDisplacing(new DataQuery.Extreme(false));
         try {
             if (lowest != null && lowest.priority() <= priority && !lowest.key().equals(key)) {
-                var unused = decode(lowest.item());
+                var _ = decode(lowest.item());
             }
         } catch (ServiceException unreadable) {
             DataAccess current = access.at(Consistency.LINEARIZABLE);

@@ -59,7 +59,7 @@ record RefView<T>(Slots<T> slots) implements ReplicatedRef<T>, View<ReplicatedRe
                             case Change.Reset<Bytes, T> reset ->
                                 Optional.ofNullable(reset.content().get(Bytes.EMPTY));
                             case Change.Put<Bytes, T> put -> Optional.of(put.value());
-                            case Change.Removed<Bytes, T> removed -> Optional.empty();
+                            case Change.Removed<Bytes, T> _ -> Optional.empty();
                         }));
     }
 

@@ -25,7 +25,7 @@ final class Restrictions {
     Restrictions(Tables tables) {
         rules = tables.table("restrictions", String.class, Rule.class);
         rules.index(
-                (name, before, after) -> published.compute(name, (key, old) -> after == null ? null : after.claims()));
+                (name, _, after) -> published.compute(name, (_, _) -> after == null ? null : after.claims()));
     }
 
     /** Reports the counts of a member's replica. */
@@ -47,7 +47,7 @@ final class Restrictions {
         if (published.size() > NAMES_MAX) {
             published.clear();
         }
-        published.compute(name, (key, old) -> claims.isEmpty() ? null : claims);
+        published.compute(name, (_, _) -> claims.isEmpty() ? null : claims);
     }
 
     boolean permit(DataCommand command) {

@@ -40,7 +40,7 @@ record Slots<V>(DataAccess access, Element<V> values) {
         }
         if (values.mayRefuse() && RequestKey.isPresent()) {
             // A repetition must send the same command, so that cannot depend on the present value.
-            var unused = guess(key);
+            var _ = guess(key);
         } else if (values.mayRefuse()) {
             access.checkWritable();
             Runnable limit = access.contentionLimit();

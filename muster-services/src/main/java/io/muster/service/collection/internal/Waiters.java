@@ -94,7 +94,7 @@ final class Waiters {
             table.watch(name, -1);
             List<Waiter> left = byName.computeIfPresent(
                     name,
-                    (key, all) -> all.size() == 1
+                    (_, all) -> all.size() == 1
                             ? null
                             : all.stream()
                                     .filter(other -> !other.equals(waiter))

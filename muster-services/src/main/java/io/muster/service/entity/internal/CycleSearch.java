@@ -41,7 +41,7 @@ final class CycleSearch {
      */
     static Optional<Cycle> find(Wait own, Function<NestedRequest.Call, Standing> probe) {
         CycleSearch search = new CycleSearch(own, probe);
-        return search.explore() ? search.cycle().filter(cycle -> search.unchanged()) : Optional.empty();
+        return search.explore() ? search.cycle().filter(_ -> search.unchanged()) : Optional.empty();
     }
 
     /**
@@ -85,7 +85,7 @@ final class CycleSearch {
     private Optional<Cycle> cycle() {
         Map<Wait, List<Wait>> heldUp = new HashMap<>();
         seen.forEach((wait, standing) -> standing.behind()
-                .forEach(holder -> heldUp.computeIfAbsent(holder, unused -> new ArrayList<>())
+                .forEach(holder -> heldUp.computeIfAbsent(holder, _ -> new ArrayList<>())
                         .add(wait)));
         Map<Wait, Wait> towardsOwn = new HashMap<>();
         ArrayDeque<Wait> open = new ArrayDeque<>(List.of(own));

@@ -88,9 +88,9 @@ final class DirectClient {
             case DirectResponse.Returned returned -> target.method().decodeResult(returned.value());
             case DirectResponse.Page page -> new Pages(target, page).stream();
             case DirectResponse.Threw threw -> throw target.method().decodeFailure(threw.failure());
-            case DirectResponse.MailboxFull full ->
+            case DirectResponse.MailboxFull _ ->
                 throw new MailboxFullException(target.address().toString());
-            case DirectResponse.NotKnown unknown ->
+            case DirectResponse.NotKnown _ ->
                 throw EntityRegistry.unknown(
                         target.node(),
                         "the method '" + target.method().name() + "' of '"

@@ -90,7 +90,7 @@ public final class EntityImport implements ImportTarget<SavedStates.State> {
     public List<LineOutcome> merge(List<SavedStates.State> states, boolean overwrite, @Nullable Commands commands) {
         Map<ShardId, List<Integer>> byShard = new LinkedHashMap<>();
         for (int i = 0; i < states.size(); i++) {
-            byShard.computeIfAbsent(service.locate(model, states.get(i).of().id()), shard -> new ArrayList<>())
+            byShard.computeIfAbsent(service.locate(model, states.get(i).of().id()), _ -> new ArrayList<>())
                     .add(i);
         }
         LineOutcome[] outcomes = new LineOutcome[states.size()];

@@ -196,7 +196,7 @@ public final class EntityModel {
     LongAdder calls(String outcome, Telemetry telemetry) {
         return calls.computeIfAbsent(
                 outcome,
-                first -> telemetry.counter(
+                _ -> telemetry.counter(
                         "muster_entity_calls_total{type=\"" + type.name() + "\",outcome=\"" + outcome + "\"}"));
     }
 

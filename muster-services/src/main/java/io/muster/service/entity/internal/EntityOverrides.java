@@ -56,7 +56,7 @@ public final class EntityOverrides {
      */
     private Optional<String> value(EntityType<?> type, String attribute, Function<EntityType<?>, Object> declared) {
         return key(type.name(), attribute)
-                .or(() -> key("", attribute).filter(key -> declared.apply(type).equals(declared.apply(DEFAULTS))))
+                .or(() -> key("", attribute).filter(_ -> declared.apply(type).equals(declared.apply(DEFAULTS))))
                 .map(values::get);
     }
 

@@ -119,7 +119,7 @@ final class EntityRegistry {
     StoredPlace statePlace(String entityType, Class<?> type) {
         TypeCodec<Object> codec = stateCodec(type);
         return statePlaces.computeIfAbsent(
-                new StateClass(entityType, type), absent -> StoredPlace.of(stateOf(entityType), codec));
+                new StateClass(entityType, type), _ -> StoredPlace.of(stateOf(entityType), codec));
     }
 
     /** Returns the stored name of the place that holds the states of an entity type. */
@@ -128,7 +128,7 @@ final class EntityRegistry {
     }
 
     private synchronized TypeCodec<Object> newStateCodec(Class<?> type) {
-        return stateCodecs.computeIfAbsent(type, absent -> {
+        return stateCodecs.computeIfAbsent(type, _ -> {
             TypeCodec<Object> codec = codecs.of(type, "the state " + type.getSimpleName());
             waiting.builds().define(codec.outlines());
             return codec;

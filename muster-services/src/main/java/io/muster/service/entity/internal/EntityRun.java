@@ -254,7 +254,7 @@ final class EntityRun {
             throw held(newer);
         } catch (MalformedValueException refusal) {
             // Throws if the state is of another type, which the code may try next. Otherwise it loses elements.
-            var unused = codec.decode(bytes.array());
+            var _ = codec.decode(bytes.array());
             refusedState = refusal;
             throw refusal;
         }

@@ -75,7 +75,7 @@ final class InboxQueries {
             "counts",
             Boolean.class,
             Counts.class,
-            (inboxes, none) -> new Counts(
+            (inboxes, _) -> new Counts(
                     (long) inboxes.count(StoredMessage.State.QUEUED) + inboxes.count(StoredMessage.State.RETRYING),
                     inboxes.count(StoredMessage.State.DEAD)));
 

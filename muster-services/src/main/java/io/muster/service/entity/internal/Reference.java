@@ -85,7 +85,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
     public T client() {
         // Locates the shard once for all calls of this proxy, because that takes a SHA-256 hash.
         ShardId shard = service.locate(model, address.id());
-        return proxy((proxy, method, arguments) -> send(shard, record(method, arguments), false));
+        return proxy((_, method, arguments) -> send(shard, record(method, arguments), false));
     }
 
     @Override
@@ -123,7 +123,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
     private Recorded recordOne(Tell<T> tell) {
         List<Recorded> calls = new ArrayList<>();
         try {
-            tell.to(proxy((proxy, method, arguments) -> {
+            tell.to(proxy((_, method, arguments) -> {
                 calls.add(record(method, arguments));
                 Class<?> result = method.getReturnType();
                 return result.isPrimitive() && result != void.class ? Array.get(Array.newInstance(result, 1), 0) : null;

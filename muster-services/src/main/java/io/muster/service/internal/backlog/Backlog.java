@@ -93,12 +93,12 @@ public final class Backlog {
     }
 
     /** Adds an event of the command with a number, whose entry has a term. */
-    synchronized void add(Target target, Event event, int command, long entryTerm) {
+    public synchronized void add(Target target, Event event, int command, long entryTerm) {
         if (entryTerm != term) {
             term = entryTerm;
             firstIndexOfTerm = event.position().index();
         }
-        queues.computeIfAbsent(target, unused -> new Waiting()).commands.add(command);
+        queues.computeIfAbsent(target, _ -> new Waiting()).commands.add(command);
         add(target, event);
     }
 
@@ -108,7 +108,7 @@ public final class Backlog {
     }
 
     public synchronized void add(Target target, Event event) {
-        Waiting backlog = queues.computeIfAbsent(target, unused -> new Waiting());
+        Waiting backlog = queues.computeIfAbsent(target, _ -> new Waiting());
         ArrayDeque<Event> queue = backlog.events;
         // Ignores duplicates, which arise when the repair of a diverged replica applies entries again.
         if (queue.isEmpty() || event.position().follows(queue.getLast().position())) {
@@ -242,7 +242,7 @@ public final class Backlog {
     synchronized void limitBy(HeapBudget heap) {
         if (!counted) {
             counted = true;
-            var unused = heap.open("backlog", this::bytes);
+            var _ = heap.open("backlog", this::bytes);
         }
         bytesMax = heap.buffer(BYTES_MAX);
     }

@@ -64,7 +64,7 @@ public final class BacklogHandler extends ForwardingHandler implements WorkSourc
     private int ordinal;
 
     private final WriteScope scope = new WriteScope();
-    private volatile Consumer<String> onDrop = topic -> {};
+    private volatile Consumer<String> onDrop = _ -> {};
     private boolean dropsWork;
     private EventPosition lastWork = EventPosition.START;
 
@@ -188,7 +188,7 @@ public final class BacklogHandler extends ForwardingHandler implements WorkSourc
 
     /** Returns whether work of a kind waits. */
     public boolean holds(WriteScope.Kind kind) {
-        return backlog.holds(target -> target.work() == kind, event -> true);
+        return backlog.holds(target -> target.work() == kind, _ -> true);
     }
 
     /** Returns whether a start of a job or a workflow waits, and its encoded form begins with some bytes. */

@@ -125,7 +125,7 @@ final class AbandonedFields {
     /** Returns the fields that any member lists. It throws unless all members confirm that they lack them. */
     List<String> confirmed() {
         // The first round collects the fields of the other members.
-        var unused = survey();
+        var _ = survey();
         List<String> silent = survey();
         if (!silent.isEmpty() && !met.isEmpty()) {
             throw new ServiceException(

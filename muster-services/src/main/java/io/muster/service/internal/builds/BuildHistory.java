@@ -403,6 +403,6 @@ final class BuildHistory {
         if (verdicts.size() >= 1000) {
             verdicts.clear();
         }
-        return verdicts.computeIfAbsent(question, unused -> answer.get());
+        return verdicts.computeIfAbsent(question, _ -> answer.get());
     }
 }

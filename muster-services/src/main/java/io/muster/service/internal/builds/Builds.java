@@ -229,7 +229,7 @@ public final class Builds {
 
     /** Returns the facts of the latest call of {@link #replaceNote} on any node. */
     public List<String> latestNote(String subject) {
-        var unused = hasCaughtUp();
+        var _ = hasCaughtUp();
         List<Definition> all = history.notes(subject);
         return all.isEmpty() ? List.of() : all.getLast().members();
     }
@@ -472,7 +472,7 @@ public final class Builds {
         if (lost.stream().anyMatch(history::isLossAccepted)) {
             exchangeWithAll(now);
         } else {
-            var unused = askMembers(now, lost.getFirst());
+            var _ = askMembers(now, lost.getFirst());
         }
     }
 
@@ -539,7 +539,7 @@ public final class Builds {
             // Also requires this build to be outdated, because a node of the same build that started later may have
             // been the first to use the class.
             refuseIfNewer(now, "the class " + Names.shown(className, 100), () -> history.newerNamed(className)
-                    .filter(named -> outdated()));
+                    .filter(_ -> outdated()));
         }
     }
 
@@ -583,7 +583,7 @@ public final class Builds {
             delivered.keySet().retainAll(members);
             if (!members.isEmpty()) {
                 nextPull = Waits.deadline(host, ASK_AGAIN);
-                var unused = exchange(now, members.get(Math.floorMod(pulls++, members.size())))
+                var _ = exchange(now, members.get(Math.floorMod(pulls++, members.size())))
                         .thenRun(() -> nextPull = Waits.deadline(host, PULL_EVERY));
             }
         }
@@ -603,7 +603,7 @@ public final class Builds {
         List<String> behind = members.stream()
                 .filter(member -> delivered.getOrDefault(member, 0L) < revision)
                 .toList();
-        behind.forEach(member -> sending.computeIfAbsent(member, idle -> exchange(now, member)));
+        behind.forEach(member -> sending.computeIfAbsent(member, _ -> exchange(now, member)));
         now.file().save(history);
         now.places().step();
         now.fields().step();

@@ -144,7 +144,7 @@ public final class WaitingWork {
         for (Work work : olderThan(MOVED_AFTER)) {
             Survey survey = surveys.get(work.need());
             for (String member : survey == null ? List.<String>of() : survey.able()) {
-                byPlace.computeIfAbsent(work.place(), absent -> new TreeMap<>()).putIfAbsent(member, work.need());
+                byPlace.computeIfAbsent(work.place(), _ -> new TreeMap<>()).putIfAbsent(member, work.need());
             }
         }
         return byPlace;
@@ -192,7 +192,7 @@ public final class WaitingWork {
         } else if (!Waits.left(host(), nextLog).isPositive()) {
             nextLog = Waits.deadline(host(), LOG_EVERY);
             Map<String, List<Work>> byCause = new LinkedHashMap<>();
-            all.forEach(work -> byCause.computeIfAbsent(work.lacking(), absent -> new ArrayList<>())
+            all.forEach(work -> byCause.computeIfAbsent(work.lacking(), _ -> new ArrayList<>())
                     .add(work));
             byCause.values().stream()
                     .limit(LISTED_MAX)

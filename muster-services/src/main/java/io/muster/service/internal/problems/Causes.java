@@ -41,7 +41,7 @@ public final class Causes {
                 failure,
                 INNER.matcher(failure)
                         .results()
-                        .reduce((earlier, later) -> later)
+                        .reduce((_, later) -> later)
                         .map(root -> root.group(1))
                         .orElse(""));
     }

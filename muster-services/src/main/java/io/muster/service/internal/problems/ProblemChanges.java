@@ -93,7 +93,7 @@ public final class ProblemChanges {
         view.problems()
                 .forEach(problem -> tracked.computeIfPresent(
                         problem.identity(),
-                        (same, known) -> new Tracked(
+                        (_, known) -> new Tracked(
                                 known.problem(), known.firstSeen(), known.lastSeen(), false, 0, known.toldAt())));
     }
 

@@ -56,7 +56,7 @@ public final class CurrentTransaction {
         }
         try {
             if (container.get().active()) {
-                container.get().afterCompletion(committed -> listener.run());
+                container.get().afterCompletion(_ -> listener.run());
                 return true;
             }
         } catch (RuntimeException e) {

@@ -141,7 +141,7 @@ public final class JdbcSteps implements SqlSteps {
                 // After a failed commit, inserts the step's row again, which waits for a commit that is still under
                 // way. If the insert succeeds, nothing has committed.
                 cause -> new SqlAttempt(host(), step.timeout())
-                        .run(source, tables -> claim(tables, step, key -> new Failed(cause))));
+                        .run(source, tables -> claim(tables, step, _ -> new Failed(cause))));
     }
 
     /**

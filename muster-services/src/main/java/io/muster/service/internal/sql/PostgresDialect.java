@@ -105,7 +105,7 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public void limitTime(Connection connection, Duration timeout) throws SQLException {
-        var unused = beginStep(connection, timeout);
+        var _ = beginStep(connection, timeout);
     }
 
     @Override

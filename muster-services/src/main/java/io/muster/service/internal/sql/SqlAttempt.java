@@ -91,7 +91,7 @@ final class SqlAttempt {
         Throwable refusal;
         try (Transactions.Open open = transactions.begin(timeout.plus(CONTAINER_MARGIN))) {
             transaction = open;
-            transactions.afterCompletion(committed -> release());
+            transactions.afterCompletion(_ -> release());
             SqlSteps.Result result = enlisted(source, body);
             refusal = stored ? commit(open) : null;
             if (refusal == null) {
@@ -224,7 +224,7 @@ final class SqlAttempt {
         }
         long deadline = Waits.deadline(host, timeout);
         Repeater timer = host.system().repeater("muster-sql-timeout");
-        var unused = finished.thenRun(timer::wake);
+        var _ = finished.thenRun(timer::wake);
         timer.start(() -> {
             Duration left = Waits.left(host, deadline);
             if (left.isPositive() && !finished.isDone()) {

@@ -36,7 +36,7 @@ public final class Outcomes {
     public void succeeded(Kind kind, long time) {
         makeRoom(successes);
         successes.merge(kind, time, Math::max);
-        series.computeIfPresent(kind, (same, known) -> known.since <= time ? null : known);
+        series.computeIfPresent(kind, (_, known) -> known.since <= time ? null : known);
     }
 
     /** Records a failure. */

@@ -151,7 +151,7 @@ public final class JobClient implements Jobs {
 
     private WorkflowType resolve(Serializable method, int parameters) {
         return (WriteScope.current() == null ? resolved : resolvedInWrites)
-                .computeIfAbsent(method.getClass(), unknown -> find(MethodReference.of(method, parameters)));
+                .computeIfAbsent(method.getClass(), _ -> find(MethodReference.of(method, parameters)));
     }
 
     private WorkflowType find(MethodReference reference) {

@@ -37,7 +37,7 @@ final class BlockedCallers {
         boolean room = byName.size() < LOCKS_MAX || byName.containsKey(name);
         if (room) {
             long now = host.nanoTime();
-            byName.merge(name, new Reports(now, now), (known, next) -> new Reports(known.first, now));
+            byName.merge(name, new Reports(now, now), (known, _) -> new Reports(known.first, now));
         }
         return room;
     }

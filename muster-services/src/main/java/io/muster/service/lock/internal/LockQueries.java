@@ -93,7 +93,7 @@ final class LockQueries {
     /** Tells this member, or the leader if this is a client, that a caller still waits for a stored name. */
     void reportWait(String stored) {
         try {
-            var unused = waits.peek(stored);
+            var _ = waits.peek(stored);
         } catch (MusterException e) {
             Driver.LOG.log(Level.DEBUG, () -> "a wait for a lock was not reported: " + e.getMessage());
         }

@@ -219,7 +219,7 @@ public final class LockService implements Locks {
 
     @Override
     public AutoCloseable campaign(String name, Consumer<Held> onElected) {
-        return campaign(name, (held, interrupted) -> callInScope(onElected, held), false);
+        return campaign(name, (held, _) -> callInScope(onElected, held), false);
     }
 
     private void callInScope(Consumer<Held> onElected, Held held) {

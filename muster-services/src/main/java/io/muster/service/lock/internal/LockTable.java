@@ -97,8 +97,8 @@ public final class LockTable {
 
     private void index(ClaimId id, @Nullable Claim before, @Nullable Claim after) {
         Claim any = Objects.requireNonNull(after == null ? before : after);
-        Line line = lines.computeIfAbsent(any.name(), name -> new Line());
-        TreeSet<Long> requests = requestsByLease.computeIfAbsent(id.lease(), lease -> new TreeSet<>());
+        Line line = lines.computeIfAbsent(any.name(), _ -> new Line());
+        TreeSet<Long> requests = requestsByLease.computeIfAbsent(id.lease(), _ -> new TreeSet<>());
         if (before != null) {
             line.sideOf(before).remove(before.arrival());
             line.limits.merge(before.permits(), -1, (count, less) -> count == 1 ? null : count + less);

@@ -61,7 +61,7 @@ final class RateLimiters {
                 "rate-table",
                 Boolean.class,
                 Integer.class,
-                none -> budget.isFull() ? RateTable.SIZE_MIN : RateTable.sizeFor(budget));
+                _ -> budget.isFull() ? RateTable.SIZE_MIN : RateTable.sizeFor(budget));
     }
 
     RateLimiter named(String name, Rate rate) {

@@ -129,11 +129,11 @@ public final class RateTable {
         this.windows = tables.table("rate-windows", String.class, Window.class);
         this.idle = tables.timers("rate-idle", String.class);
         this.reserve = tables.table("rate-reserve", String.class, Share.class);
-        reserve.index((key, before, after) -> reserveByRate.merge(
+        reserve.index((_, before, after) -> reserveByRate.merge(
                 Objects.requireNonNull(after == null ? before : after),
                 after == null ? -1 : 1,
                 (count, change) -> count + change == 0 ? null : count + change));
-        windows.index((key, before, after) -> {
+        windows.index((key, _, after) -> {
             if (after == null) {
                 further.remove(key);
             } else if (key.contains(SEPARATOR)) {
@@ -159,8 +159,8 @@ public final class RateTable {
                 () -> group.local(() -> further.stream()
                         .collect(Collectors.toMap(
                                 key -> key.substring(0, key.indexOf(SEPARATOR)),
-                                key -> 2,
-                                (count, one) -> count + 1))));
+                                _ -> 2,
+                                (count, _) -> count + 1))));
     }
 
     /**

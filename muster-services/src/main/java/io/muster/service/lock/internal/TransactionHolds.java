@@ -152,13 +152,13 @@ final class TransactionHolds {
     @SuppressWarnings("FutureReturnValueIgnored") // the callback only updates the table
     private Grant register(Hold hold, int permits, boolean shared) {
         Grant grant = new Grant(hold, permits, shared);
-        byName.compute(hold.name(), (name, known) -> {
+        byName.compute(hold.name(), (_, known) -> {
             Collection<Grant> grants = known == null ? new ConcurrentLinkedQueue<>() : known;
             grants.add(grant);
             return grants;
         });
         hold.ended()
-                .thenRun(() -> byName.computeIfPresent(hold.name(), (name, grants) -> {
+                .thenRun(() -> byName.computeIfPresent(hold.name(), (_, grants) -> {
                     grants.remove(grant);
                     return grants.isEmpty() ? null : grants;
                 }));

@@ -63,7 +63,7 @@ final class BeanImports implements ImportTarget<byte[]> {
                         group,
                         Consistency.LINEARIZABLE,
                         timeout,
-                        (all, index) -> query.apply(all.stream()
+                        (all, _) -> query.apply(all.stream()
                                 .filter(each -> each.name().equals(bean))
                                 .findFirst()
                                 .orElseThrow()));

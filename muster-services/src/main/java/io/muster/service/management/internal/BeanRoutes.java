@@ -75,7 +75,7 @@ public final class BeanRoutes {
         List<BeanInfo> all = new ArrayList<>();
         for (String group : groups(in)) {
             if (!namesIn(group).isEmpty()) {
-                all.addAll(read(in, group, (beans, index) -> beans.stream()
+                all.addAll(read(in, group, (beans, _) -> beans.stream()
                         .map(bean -> info(bean, group))
                         .toList()));
             }

@@ -63,7 +63,7 @@ final class ClusterRoutes {
                 Route.of(
                         Operation.PLACEMENT,
                         PlacementStatus.class,
-                        in -> services.runsShards()
+                        _ -> services.runsShards()
                                 ? services.sharding().placement()
                                 : new PlacementStatus(false, true, Optional.empty(), List.of(), List.of())),
                 Route.change(
@@ -94,7 +94,7 @@ final class ClusterRoutes {
                 Route.list(
                         Operation.SHARDS,
                         ShardStatus.class,
-                        in -> services.runsShards() ? services.sharding().status() : List.of()),
+                        _ -> services.runsShards() ? services.sharding().status() : List.of()),
                 Route.change(Operation.SHARDS_WEIGHT, this::setWeight),
                 Route.change(Operation.LABELS, this::setLabels),
                 Route.change(Operation.SNAPSHOT, in -> eachGroup(in, node.administration()::snapshot)),

@@ -52,7 +52,7 @@ public final class HistoryRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.list(Operation.HISTORY, History.Span.class, in -> spans()),
+                Route.list(Operation.HISTORY, History.Span.class, _ -> spans()),
                 Route.of(Operation.BEANS_HISTORY, PastWrites.class, this::writes),
                 Route.of(Operation.REWIND, DataExport.class, this::rewind));
     }

@@ -43,8 +43,8 @@ public final class InspectionRoutes {
                 Route.of(Operation.LOG, LogPage.class, this::log),
                 Route.of(Operation.STATE, StateExcerpt.class, this::state),
                 Route.of(Operation.STATE_DIGEST, StateDigest.class, this::digest),
-                Route.of(Operation.METRICS, Map.class, in -> node.metrics()),
-                Route.of(Operation.HEALTH, Map.class, in -> new Probes(services).health()));
+                Route.of(Operation.METRICS, Map.class, _ -> node.metrics()),
+                Route.of(Operation.HEALTH, Map.class, _ -> new Probes(services).health()));
     }
 
     private LogPage log(Arguments in) {

@@ -29,12 +29,12 @@ record JobRoutes(Supplier<Services> services) {
 
     List<Route> routes() {
         return List.of(
-                Route.list(Operation.JOBS, JobOperations.JobInfo.class, in -> kinds()),
+                Route.list(Operation.JOBS, JobOperations.JobInfo.class, _ -> kinds()),
                 Route.of(Operation.JOBS_SEARCH, JobOperations.JobPage.class, this::search),
                 Route.list(
                         Operation.JOBS_MISSING,
                         JobOperations.MissingJob.class,
-                        in -> services.get().jobs().missing().stream()
+                        _ -> services.get().jobs().missing().stream()
                                 .map(JobOperations.MissingJob::new)
                                 .toList()),
                 Route.of(Operation.JOBS_ENQUEUE, JobOperations.EnqueuedJob.class, this::enqueue));

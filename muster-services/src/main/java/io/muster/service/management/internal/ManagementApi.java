@@ -129,15 +129,15 @@ public final class ManagementApi {
         trend = new WorkTrend(services);
         if (!node.config().client()) {
             trend.start();
-            all.add(Route.list(Operation.WORK, WorkTrend.Sample.class, in -> trend.samples()));
-            all.add(Route.of(Operation.HEAP, HeapShare.class, in -> HeapShare.of(node)));
+            all.add(Route.list(Operation.WORK, WorkTrend.Sample.class, _ -> trend.samples()));
+            all.add(Route.of(Operation.HEAP, HeapShare.class, _ -> HeapShare.of(node)));
             all.addAll(new ClusterRoutes(services, started).routes());
             ProblemMonitor problems = services.unwrap(ProblemMonitor.class);
             problems.add(access);
             all.add(Route.list(
-                    Operation.PROBLEMS, Problem.class, in -> problems.view().problems()));
+                    Operation.PROBLEMS, Problem.class, _ -> problems.view().problems()));
         }
-        all.add(Route.list(Operation.CONFIG, Setting.class, in -> settings));
+        all.add(Route.list(Operation.CONFIG, Setting.class, _ -> settings));
         all.add(Route.list(Operation.EVENTS_RECENT, ManagementEvent.class, in -> log.after(in.text("after")).stream()
                 .filter(EventLog.filter(in.text("type")))
                 .toList()));
@@ -146,7 +146,7 @@ public final class ManagementApi {
             return log.stream(
                     resumed.isEmpty() ? in.text("after") : resumed, EventLog.filter(in.text("type")), in.disclosure);
         }));
-        all.add(Route.of(Operation.OPENAPI, Map.class, in -> OpenApi.describe(all)));
+        all.add(Route.of(Operation.OPENAPI, Map.class, _ -> OpenApi.describe(all)));
     }
 
     /**

@@ -20,7 +20,7 @@ final class PrometheusText {
         for (String series : metrics.keySet()) {
             String name = series.split("\\{", 2)[0];
             String stem = name.replaceFirst("_(bucket|sum|count)$", "");
-            families.computeIfAbsent(isHistogram(stem, metrics) ? stem : name, family -> new ArrayList<>())
+            families.computeIfAbsent(isHistogram(stem, metrics) ? stem : name, _ -> new ArrayList<>())
                     .add(series);
         }
         StringBuilder text = new StringBuilder();

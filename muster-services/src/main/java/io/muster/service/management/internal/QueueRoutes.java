@@ -27,7 +27,7 @@ record QueueRoutes(Supplier<Services> services) {
 
     List<Route> routes() {
         return List.of(
-                Route.list(Operation.QUEUES, QueueOperations.QueueInfo.class, in -> queues().list().stream()
+                Route.list(Operation.QUEUES, QueueOperations.QueueInfo.class, _ -> queues().list().stream()
                         .map(this::shown)
                         .toList()),
                 Route.of(

@@ -29,11 +29,11 @@ final class ReleaseRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.list(Operation.RELEASES, Administration.ReleaseStatus.class, in -> statuses()),
+                Route.list(Operation.RELEASES, Administration.ReleaseStatus.class, _ -> statuses()),
                 Route.change(Operation.RELEASES_SWITCH, in -> node.administration()
                         .switchRelease(ClusterRoutes.group(node, in), in.timeout())),
                 Route.change(Operation.RELEASES_ACCEPT_LOSS, this::acceptLoss),
-                Route.list(Operation.RELEASES_ACCEPT_FIELD_LOSS, String.class, in -> services.unwrap(Builds.class)
+                Route.list(Operation.RELEASES_ACCEPT_FIELD_LOSS, String.class, _ -> services.unwrap(Builds.class)
                         .acceptLoss()),
                 Route.of(Operation.RELEASES_FORCE, Replay.class, this::force));
     }

@@ -75,16 +75,16 @@ record ServiceRoutes(Services services) {
         return List.of(
                 Route.list(Operation.LOCKS, LockStatus.class, this::locks),
                 Route.change(Operation.LOCKS_REVOKE, this::revoke),
-                Route.list(Operation.SINGLETONS, LockStatus.class, in -> with(Service.LOCKS)
+                Route.list(Operation.SINGLETONS, LockStatus.class, _ -> with(Service.LOCKS)
                         .singletons()
                         .list()),
-                Route.list(Operation.TASKS, TaskStatus.class, in -> with(Service.LOCKS)
+                Route.list(Operation.TASKS, TaskStatus.class, _ -> with(Service.LOCKS)
                         .tasks()
                         .list()),
                 Route.change(Operation.TASKS_FORGET, in -> with(Service.LOCKS)
                         .tasks()
                         .forget(in.choice("kind", TaskStatus.Kind.class).orElseThrow(), in.text("name"))),
-                Route.list(Operation.SCHEDULES, ScheduleStatus.class, in -> schedules()
+                Route.list(Operation.SCHEDULES, ScheduleStatus.class, _ -> schedules()
                         .list()),
                 Route.list(Operation.SCHEDULES_RECORDS, RunRecord.class, in -> schedules()
                         .records(in.text("name"))),
@@ -132,8 +132,8 @@ record ServiceRoutes(Services services) {
 
     private List<Route> topicRoutes() {
         return List.of(
-                Route.list(Operation.TOPICS, TopicStatus.class, in -> topics().list()),
-                Route.list(Operation.STREAMS, ChannelStatus.class, in -> topics().channels()),
+                Route.list(Operation.TOPICS, TopicStatus.class, _ -> topics().list()),
+                Route.list(Operation.STREAMS, ChannelStatus.class, _ -> topics().channels()),
                 Route.change(
                         Operation.TOPICS_SEEK, in -> topics().seek(in.text("topic"), in.text("consumer"), offset(in))),
                 Route.change(Operation.TOPICS_DELETE_CONSUMER, in -> topics().deleteConsumer(

@@ -51,9 +51,9 @@ record WorkflowRoutes(Supplier<Services> services) {
                 Route.of(Operation.WORKFLOWS_SEARCH, WorkflowViews.Page.class, in -> views(in)
                         .page(CauseFilter.of(in).search(services.get(), source(workflows(), in), search(in)))),
                 Route.of(Operation.WORKFLOWS_PARENT, WorkflowViews.Page.class, this::parent),
-                Route.list(Operation.WORKFLOWS_COUNTS, WorkflowSearch.Count.class, in -> workflows()
+                Route.list(Operation.WORKFLOWS_COUNTS, WorkflowSearch.Count.class, _ -> workflows()
                         .counts()),
-                Route.list(Operation.WORKFLOWS_TYPES, JsonCalls.Signature.class, in -> json().signatures()));
+                Route.list(Operation.WORKFLOWS_TYPES, JsonCalls.Signature.class, _ -> json().signatures()));
     }
 
     private List<Route> reads() {
@@ -145,7 +145,7 @@ record WorkflowRoutes(Supplier<Services> services) {
         List<WorkflowDetails.Step> steps = details(in).steps();
         if (steps.isEmpty()) {
             // Call history() only for its exception: it throws if the steps are missing because they were evicted.
-            var unused = execution(in).history();
+            var _ = execution(in).history();
         }
         return steps.stream().map(views(in)::step).toList();
     }

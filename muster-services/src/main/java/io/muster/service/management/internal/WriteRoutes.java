@@ -144,7 +144,7 @@ public final class WriteRoutes {
         guard(in);
         ImportRequest request = new ImportRequest(services, beans, in);
         Set<String> targets = new TreeSet<>();
-        checked(in, (where, tree) -> {
+        checked(in, (_, tree) -> {
             ExportLine line = ExportLine.of(tree);
             request.add(line);
             return targets.add(line.text("bean") + line.text("collection") + line.text("entity"));
@@ -168,7 +168,7 @@ public final class WriteRoutes {
     }
 
     private List<JsonWrite> writes(Arguments in) {
-        return beans.readBean(in, beans.groupOfBean(in), (bean, index) -> bean.writes())
+        return beans.readBean(in, beans.groupOfBean(in), (bean, _) -> bean.writes())
                 .get();
     }
 
@@ -231,7 +231,7 @@ public final class WriteRoutes {
                 && (write.parameters().stream()
                                 .anyMatch(each -> each.sensitive()
                                         || !each.codec().sensitiveFields().isEmpty())
-                        || beans.read(in, group, (all, index) -> all.stream().anyMatch(StateObject::mayBeSensitive)));
+                        || beans.read(in, group, (all, _) -> all.stream().anyMatch(StateObject::mayBeSensitive)));
     }
 
     private static String describe(Throwable thrown, boolean hidesMessage) {
@@ -272,7 +272,7 @@ public final class WriteRoutes {
     private Written put(Arguments in) {
         MapCorrection map = collections().correct(in.text("name"));
         CollectionImport.Entry entry =
-                checked(in, (where, line) -> map.entry(ExportLine.of(line))).getFirst();
+                checked(in, (_, line) -> map.entry(ExportLine.of(line))).getFirst();
         in.details.put("key", map.show(entry.key()));
         return Written.of(
                 in.flag("dryRun") ? 0 : map.put(entry, !in.flag("ifAbsent"), options(in, 0, in.timeout())), 1);

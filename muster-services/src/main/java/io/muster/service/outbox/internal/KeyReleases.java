@@ -87,7 +87,7 @@ final class KeyReleases {
                 Starts.Created run = each.execution;
                 if (clients.workflows().get().workflows().starts().keepsItsKey(run)) {
                     ShardId shard = shards.get().locate(ShardId.DEFAULT_GROUP, run.type(), run.key());
-                    byShard.computeIfAbsent(shard, first -> new ArrayList<>()).add(each.idempotencyKey);
+                    byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(each.idempotencyKey);
                 }
             }
             byShard.forEach((shard, keys) -> shards.get().releaseKeys(shard, keys));

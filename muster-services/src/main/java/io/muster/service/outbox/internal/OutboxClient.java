@@ -151,7 +151,7 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
         transactions.afterCompletion(ended::complete);
         Batch used = Objects.requireNonNullElse(open.putIfAbsent(key, batch), batch);
         // This runs at once if a timeout has ended the transaction on another thread before its batch was added.
-        var unused = ended.thenAccept(committed -> {
+        var _ = ended.thenAccept(committed -> {
             if (open.remove(key, batch) && committed) {
                 workers.submit(batch.id);
             }

@@ -143,7 +143,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
     /** Returns the outbox of the started node, and begins to create its table before a transaction needs it. */
     public Outbox outbox() {
         if (database.source() != null) {
-            var unused = running().connections().beginCreation();
+            var _ = running().connections().beginCreation();
         }
         return running().client();
     }
@@ -155,7 +155,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
         }
         if (!registered) {
             // The handle is not needed: the lock service ends the singleton when the node drains.
-            var unused = singletons.get().register(SINGLETON, this::recover);
+            var _ = singletons.get().register(SINGLETON, this::recover);
             registered = true;
         }
         try {

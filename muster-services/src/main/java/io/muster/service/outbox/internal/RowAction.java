@@ -23,9 +23,9 @@ sealed interface RowAction {
     default String kind() {
         return switch (this) {
             case Start it -> it.start().job() ? "job" : "start";
-            case Signal it -> "signal";
-            case Tell it -> "tell";
-            case Publish it -> "publish";
+            case Signal _ -> "signal";
+            case Tell _ -> "tell";
+            case Publish _ -> "publish";
         };
     }
 

@@ -43,7 +43,7 @@ public final class QueueClient implements Queues {
     private static final ShardQuery<String, QueueState.Settings> SETTINGS =
             ShardQuery.of(QueueState.PART, "settings", String.class, QueueState.Settings.class, QueueState::settings);
     private static final ShardQuery<Boolean, QueueNames> NAMES = ShardQuery.of(
-            QueueState.PART, "names", Boolean.class, QueueNames.class, (state, none) -> new QueueNames(state.queues()));
+            QueueState.PART, "names", Boolean.class, QueueNames.class, (state, _) -> new QueueNames(state.queues()));
 
     private static final ShardQuery<Claim, HeldSlots> HELD = ShardQuery.of(
             QueueState.PART, "held", Claim.class, HeldSlots.class, (state, claim) -> state.held(claim.queue()).stream()
@@ -79,7 +79,7 @@ public final class QueueClient implements Queues {
                         "queues",
                         Boolean.class,
                         QueueNames.class,
-                        (state, none) -> new QueueNames(state.tickets().queues())),
+                        (state, _) -> new QueueNames(state.tickets().queues())),
                 config.limits().keySet());
         ShardLayout layout = client.layout();
         NodeInternals.of(client.node()).limits().watchEach(QUEUES, () -> layout.all().stream()

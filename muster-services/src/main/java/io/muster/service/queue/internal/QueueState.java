@@ -36,7 +36,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
      * The descriptor by which clients and other parts address this part. It sends no grants; the shards use {@link
      * #part}.
      */
-    static final ShardPart<QueueState, QueueCommand, QueueCommand.Reply> PART = part((context, target, grants) -> {});
+    static final ShardPart<QueueState, QueueCommand, QueueCommand.Reply> PART = part((_, _, _) -> {});
 
     static final int QUEUES_MAX = 200;
 
@@ -88,19 +88,19 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
 
     private QueueState(PartTables tables, Grant.Sender sender) {
         this.sender = sender;
-        settings = tables.table("settings", String.class, Settings.class, (queue, row) -> 600);
-        tickets = tables.table("tickets", TicketId.class, Ticket.class, (id, row) -> 220);
+        settings = tables.table("settings", String.class, Settings.class, (_, _) -> 600);
+        tickets = tables.table("tickets", TicketId.class, Ticket.class, (_, _) -> 220);
         turns = tables.table(
                 "turns",
                 QueueLane.class,
                 Long.class,
-                (lane, row) -> 350L + lane.key().length());
-        spent = tables.table("spent", Spent.class, Integer.class, (key, row) -> 350);
+                (lane, _) -> 350L + lane.key().length());
+        spent = tables.table("spent", Spent.class, Integer.class, (_, _) -> 350);
         timers = tables.timers("timers", Spent.class);
         turn = tables.counter("turn");
-        settings.index((queue, before, after) ->
+        settings.index((queue, _, after) ->
                 index(queue, dispatcher -> dispatcher.limit(after == null || after.paused() ? null : after.limits())));
-        turns.index((lane, before, after) -> index(
+        turns.index((lane, _, after) -> index(
                 lane.queue(),
                 dispatcher -> dispatcher.change(lane.key(), key -> key.turn = after == null ? 0 : after)));
         tickets.index((id, before, after) -> {
@@ -129,7 +129,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
     }
 
     private void index(String queue, Consumer<Dispatcher> change) {
-        Dispatcher dispatcher = dispatchers.computeIfAbsent(queue, absent -> new Dispatcher());
+        Dispatcher dispatcher = dispatchers.computeIfAbsent(queue, _ -> new Dispatcher());
         change.accept(dispatcher);
         if (dispatcher.isEmpty()) {
             dispatchers.remove(queue);
@@ -344,7 +344,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         for (TicketId id : dispatcher.holders) {
             String key = tickets.require(id).claim().key();
             if (dispatcher.isFull(key)) {
-                byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(id);
+                byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(id);
             }
         }
         List<HeldSlots> found = new ArrayList<>();

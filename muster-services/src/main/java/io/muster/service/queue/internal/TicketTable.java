@@ -120,7 +120,7 @@ public final class TicketTable {
 
     /** Declares the tables. */
     public TicketTable(PartTables tables) {
-        tickets = tables.table("tickets", Step.class, Ticket.class, (step, row) -> 300);
+        tickets = tables.table("tickets", Step.class, Ticket.class, (_, _) -> 300);
         numbers = tables.counter("ticket-numbers");
         tickets.index((step, before, after) -> {
             if (before != null) {
@@ -136,14 +136,14 @@ public final class TicketTable {
     }
 
     private void index(Ticket ticket, int sign) {
-        Tally tally = tallies.computeIfAbsent(ticket.claim().queue(), queue -> new Tally());
+        Tally tally = tallies.computeIfAbsent(ticket.claim().queue(), _ -> new Tally());
         if (ticket.granted()) {
             tally.running += sign;
         } else {
             tally.waiting += sign;
             tally.waitingSince.merge(ticket.since(), sign, (one, other) -> one + other == 0 ? null : one + other);
             Waiting lane =
-                    lanes.computeIfAbsent(ticket.claim().lane(), none -> new Waiting(new TreeSet<>(), new TreeSet<>()));
+                    lanes.computeIfAbsent(ticket.claim().lane(), _ -> new Waiting(new TreeSet<>(), new TreeSet<>()));
             TreeSet<Place> places = ticket.phase() == Phase.BACKLOG ? lane.backlog() : lane.offered();
             if (sign > 0) {
                 places.add(ticket.place());

@@ -349,7 +349,7 @@ final class ScheduleLoop {
                 switch (reply) {
                     case CoordinationReply.Done done -> clock.observe(Instant.ofEpochMilli(done.logTime()), sent);
                     case CoordinationReply.Early early -> clock.correct(Instant.ofEpochMilli(early.logTime()));
-                    case CoordinationReply.Stale stale -> tenure.hold().close();
+                    case CoordinationReply.Stale _ -> tenure.hold().close();
                     default -> {}
                 }
                 if (reply instanceof CoordinationReply.Done) {

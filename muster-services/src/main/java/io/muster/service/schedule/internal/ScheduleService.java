@@ -202,7 +202,7 @@ public final class ScheduleService implements ClusterSchedules {
                 stored.paused(),
                 stored.holder(),
                 progress.map(TaskTable.Progress::running).map(run -> Instant.ofEpochMilli(run.time())),
-                local.filter(schedule -> !stored.paused())
+                local.filter(_ -> !stored.paused())
                         .flatMap(schedule -> progress.flatMap(at -> Backlog.first(schedule, at))),
                 stored.last().map(ScheduleService::toRecord));
     }

@@ -35,7 +35,7 @@ public final class TaskInventory {
         this.group = group;
         this.state = state;
         this.statuses =
-                ServiceQuery.declare(group, "tasks", Boolean.class, Statuses.class, none -> new Statuses(all()));
+                ServiceQuery.declare(group, "tasks", Boolean.class, Statuses.class, _ -> new Statuses(all()));
     }
 
     /** Returns the singletons and then the schedules, each by name. */

@@ -130,7 +130,7 @@ final class TaskTable {
         this.deletions = tables.table("deletions", String.class, Deletion.class);
         this.stops = tables.table("stops", String.class, Stops.class);
         this.oldDeletions = tables.timers("old-deletions", String.class);
-        schedules.index((name, before, after) -> {
+        schedules.index((name, _, after) -> {
             if (after == null) {
                 names.remove(name);
             } else {
@@ -147,9 +147,9 @@ final class TaskTable {
 
     CoordinationReply apply(TaskCommand command, ApplyContext context) {
         return switch (command) {
-            case TaskCommand.Tick tick -> removeAbandoned(context);
+            case TaskCommand.Tick _ -> removeAbandoned(context);
             case TaskCommand.SetClock set -> setClock(set.reading(), context);
-            case TaskCommand.Upgrade upgrade -> new CoordinationReply.Done(now(context));
+            case TaskCommand.Upgrade _ -> new CoordinationReply.Done(now(context));
             case TaskCommand.Forget forget ->
                 removeIfVacant(forget.name()) ? new CoordinationReply.Done(now(context)) : new CoordinationReply.Busy();
             case TaskCommand.Unregister unregister -> delete(unregister.name(), context);

@@ -66,7 +66,7 @@ final class LetterRelay {
         List<ShardId> targets = shards.local(source, state -> state.outbox().targets());
         long now = shards.node().host().nanoTime();
         for (ShardId target : targets) {
-            Route route = routes.computeIfAbsent(target, absent -> newRoute(target, now));
+            Route route = routes.computeIfAbsent(target, _ -> newRoute(target, now));
             if (shards.layout().groups().contains(target.group())
                     && target.number() < shards.layout().count(target.group())) {
                 step(target, route, now);
@@ -118,7 +118,7 @@ final class LetterRelay {
         if (next != null) {
             CompletableFuture<ShardReply> sent = shards.submit(target, next, shards.options());
             route.relaying = sent;
-            sent.whenComplete((reply, failure) -> wake.run());
+            sent.whenComplete((_, _) -> wake.run());
         }
     }
 

@@ -44,14 +44,14 @@ final class Letters {
                 "letters",
                 Slot.class,
                 Letter.class,
-                (slot, letter) -> 200L + letter.body().size());
-        sent = tables.table("sent", ShardId.class, Long.class, (target, number) -> 0);
-        received = tables.table("received", ShardId.class, Long.class, (source, number) -> 0);
-        holds = tables.table("holds", String.class, Long.class, (id, until) -> 0);
-        partials = tables.table("partials", ShardId.class, Partial.class, (source, row) -> row.start()
+                (_, letter) -> 200L + letter.body().size());
+        sent = tables.table("sent", ShardId.class, Long.class, (_, _) -> 0);
+        received = tables.table("received", ShardId.class, Long.class, (_, _) -> 0);
+        holds = tables.table("holds", String.class, Long.class, (_, _) -> 0);
+        partials = tables.table("partials", ShardId.class, Partial.class, (_, row) -> row.start()
                 .size());
-        letters.index((slot, before, after) -> {
-            TreeSet<Long> numbers = waiting.computeIfAbsent(slot.target(), target -> new TreeSet<>());
+        letters.index((slot, _, after) -> {
+            TreeSet<Long> numbers = waiting.computeIfAbsent(slot.target(), _ -> new TreeSet<>());
             if (after != null) {
                 numbers.add(slot.number());
             } else if (numbers.remove(slot.number()) && numbers.isEmpty()) {

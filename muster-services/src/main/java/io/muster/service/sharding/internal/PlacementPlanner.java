@@ -165,13 +165,13 @@ final class PlacementPlanner {
             if (plan.canRelieve(node.id()) && node.glance(shards.clusterGroup()).ready()) {
                 stuckAt = Waits.deadline(host, patience);
             }
-            var unused = Waits.doneUninterruptibly(host, new CompletableFuture<>(), VACATE_POLL);
+            var _ = Waits.doneUninterruptibly(host, new CompletableFuture<>(), VACATE_POLL);
         }
     }
 
     private Offer answer(Request request) {
         switch (request) {
-            case Describe describe -> {}
+            case Describe _ -> {}
             case Drain drain -> draining = drain.draining();
             case HandOver handOver ->
                 balancer.handOver(handOver.shard(), handOver.to(), !Objects.equals(handOver.optional(), true));
@@ -205,7 +205,7 @@ final class PlacementPlanner {
                             : "every node holds every shard, so none can be drained of them: set"
                                     + " muster.placement.enabled=true on all nodes");
         }
-        var unused = call(member, new Drain(value));
+        var _ = call(member, new Drain(value));
     }
 
     private Survey survey() {

@@ -173,7 +173,7 @@ final class ShardBalancer {
             urgentMove.remove(id);
             return;
         }
-        long urgentAt = urgentMove.computeIfAbsent(id, first -> Waits.deadline(node.host(), WAIT_FOR_CODE_MAX));
+        long urgentAt = urgentMove.computeIfAbsent(id, _ -> Waits.deadline(node.host(), WAIT_FOR_CODE_MAX));
         Long notBefore = nextMove.get(id);
         if (notBefore != null && Waits.left(node.host(), notBefore).isPositive()) {
             return;
@@ -186,7 +186,7 @@ final class ShardBalancer {
                         voters(node.glance(id.name())).stream()
                                 .filter(able::containsKey)
                                 .toList())
-                .filter(voter -> !Waits.left(node.host(), urgentAt).isPositive() || runner.quiesce())
+                .filter(_ -> !Waits.left(node.host(), urgentAt).isPositive() || runner.quiesce())
                 .ifPresent(voter -> {
                     declined.put(id.name(), Objects.requireNonNull(able.get(voter)));
                     own = own.declining(declined.keySet());
@@ -238,7 +238,7 @@ final class ShardBalancer {
         offers.forEach((voter, offer) -> {
             for (String group : offer.groups()) {
                 if (offer.weight() > 0 && shards.layout().groups().contains(group)) {
-                    seen.computeIfAbsent(group, absent -> new TreeMap<>()).put(voter, offer.weight());
+                    seen.computeIfAbsent(group, _ -> new TreeMap<>()).put(voter, offer.weight());
                 }
             }
         });

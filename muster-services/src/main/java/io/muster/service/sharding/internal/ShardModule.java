@@ -143,7 +143,7 @@ public final class ShardModule implements ServiceModule, ProblemSource, Evictabl
     /** Begins to remove idempotency keys that no caller can send again. If that fails, they stay for their window. */
     public void releaseKeys(ShardId shard, List<String> keys) {
         Shards shards = started().shards();
-        var unused = shards.submit(shard, new ShardCommand.ReleaseKeys(keys), shards.options());
+        var _ = shards.submit(shard, new ShardCommand.ReleaseKeys(keys), shards.options());
     }
 
     /**

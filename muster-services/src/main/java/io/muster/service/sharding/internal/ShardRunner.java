@@ -263,7 +263,7 @@ final class ShardRunner {
         suspended = true;
         Running now = running;
         if (now != null) {
-            var unused = now.tenure().drain();
+            var _ = now.tenure().drain();
         }
     }
 

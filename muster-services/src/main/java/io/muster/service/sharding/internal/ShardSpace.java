@@ -29,7 +29,7 @@ final class ShardSpace {
             state.publishedBytes = 0;
             limit.setEvictable(0);
         }
-        return shards.peek(state.id(), same -> measureLocked(), Optional.empty());
+        return shards.peek(state.id(), _ -> measureLocked(), Optional.empty());
     }
 
     private Optional<Evictable> measureLocked() {
@@ -65,6 +65,6 @@ final class ShardSpace {
     }
 
     private void write(ShardCommand command) {
-        var unused = shards.call(state.id(), command, shards.options().withForward(false));
+        var _ = shards.call(state.id(), command, shards.options().withForward(false));
     }
 }

@@ -89,8 +89,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         this.lastTime = own.counter("last-time");
         this.rewoundTo = own.counter("rewound-to");
         this.evictionLevelSince = own.counter("level-4-since");
-        this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
-        this.secret = own.table("secret", Integer.class, Bytes.class, (key, row) -> 0L);
+        this.attempts = own.table("attempts", String.class, Attempts.class, (work, _) -> 200L + work.length());
+        this.secret = own.table("secret", Integer.class, Bytes.class, (_, _) -> 0L);
         this.outbox = new Letters(own);
         declared.forEach(part -> parts.put(part.name(), new Mounted<>(part)));
         this.weighed = Stream.concat(Stream.of(own), parts.values().stream().map(part -> part.declared))
@@ -126,12 +126,12 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         return switch (command) {
             case ShardCommand.Upgrade upgrade -> upgrade.level();
             case ShardCommand.Run run when run.context() != null -> Levels.JOBS_AND_RETRIES;
-            case ShardCommand.RelayPiece piece -> Levels.JOBS_AND_RETRIES;
-            case ShardCommand.SetKeyWindow window -> Levels.JOBS_AND_RETRIES;
-            case ShardCommand.SetClock set -> Levels.TIME_OF_DAY;
-            case ShardCommand.SetLimit limit -> Levels.WORK_FROM_WRITES;
-            case ShardCommand.Evict evict -> Levels.ONE_BUDGET;
-            case ShardCommand.ReleaseKeys release -> Levels.EVICTION;
+            case ShardCommand.RelayPiece _ -> Levels.JOBS_AND_RETRIES;
+            case ShardCommand.SetKeyWindow _ -> Levels.JOBS_AND_RETRIES;
+            case ShardCommand.SetClock _ -> Levels.TIME_OF_DAY;
+            case ShardCommand.SetLimit _ -> Levels.WORK_FROM_WRITES;
+            case ShardCommand.Evict _ -> Levels.ONE_BUDGET;
+            case ShardCommand.ReleaseKeys _ -> Levels.EVICTION;
             case ShardCommand.Relay relay when relay.afterGap() -> Levels.JOBS_AND_RETRIES;
             default -> 1;
         };
@@ -167,7 +167,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                                 : new ShardReply.Answered(mounted(run.part()).apply(run.body(), run.context(), entry));
                     case ShardCommand.Begin begin -> begin(begin, entry);
                     case ShardCommand.Upgrade upgrade -> done(() -> upgrade(upgrade));
-                    case ShardCommand.Tick tick -> done(() -> parts.values().forEach(part -> part.tick(entry)));
+                    case ShardCommand.Tick _ -> done(() -> parts.values().forEach(part -> part.tick(entry)));
                     case ShardCommand.SetClock set -> done(() -> setClock(set.reading(), entry));
                     case ShardCommand.Attempt attempt -> attempt(attempt);
                     case ShardCommand.Withdraw withdraw -> done(() -> withdraw(withdraw.token()));

@@ -20,7 +20,7 @@ final class ShardUsages {
 
     ShardUsages(Shards shards) {
         this.shards = shards;
-        this.query = ShardQuery.ofState("shard", "usage", Boolean.class, ShardUsage.class, (state, none) -> of(state));
+        this.query = ShardQuery.ofState("shard", "usage", Boolean.class, ShardUsage.class, (state, _) -> of(state));
         shards.queries().serve(query);
     }
 

@@ -47,7 +47,7 @@ final class Shards {
     private static final Duration POLL = Duration.ofMillis(20);
 
     private static final ShardQuery<Boolean, Integer> RECORDED =
-            ShardQuery.ofState("shard", "count", Boolean.class, Integer.class, (state, none) -> state.shards());
+            ShardQuery.ofState("shard", "count", Boolean.class, Integer.class, (state, _) -> state.shards());
 
     private final MusterNode node;
     private final DeletionMarks deletions = new DeletionMarks(this);
@@ -87,7 +87,7 @@ final class Shards {
         this.queries = new ShardQueries(node, this);
         queries.serve(RECORDED);
         this.usages = new ShardUsages(this);
-        this.charged = ShardQuery.ofState("shard", "bytes", Boolean.class, Long.class, (state, none) -> charged(state));
+        this.charged = ShardQuery.ofState("shard", "bytes", Boolean.class, Long.class, (state, _) -> charged(state));
         queries.serve(charged);
         this.full = new FullShards(this);
         this.storedReply = ShardQuery.ofState(
@@ -332,7 +332,7 @@ final class Shards {
         } finally {
             callers.computeIfPresent(
                     key,
-                    (same, all) -> all.size() == 1
+                    (_, all) -> all.size() == 1
                             ? null
                             : all.stream().filter(each -> !each.equals(wakeup)).toList());
         }

@@ -245,7 +245,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
     /** Keeps one link for each current member, and processes the responses that have arrived. */
     private void follow(Set<String> members, long now) {
         members.forEach(
-                id -> links.computeIfAbsent(id, added -> new ProducerLink(hub.node(), id, options, givenUp::add)));
+                id -> links.computeIfAbsent(id, _ -> new ProducerLink(hub.node(), id, options, givenUp::add)));
         links.forEach((id, link) -> {
             link.receive(now);
             if (!members.contains(id)) {

@@ -86,7 +86,7 @@ final class DurableConsumer<T> {
     /** Consumes until the lock is lost or given up. */
     void run(Held held, BooleanSupplier interrupted) {
         CompletableFuture<Void> lost = held.lost();
-        var unused = lost.thenRun(wakeup::signal);
+        var _ = lost.thenRun(wakeup::signal);
         try {
             // The first pass skips the local check and reads linearizably, because this replica may be behind.
             for (boolean more = true; !lost.isDone(); ) {

@@ -77,7 +77,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
 
     private SubscriptionClosedException forward(MessageHandler<T> onNext) throws Exception {
         CompletableFuture<CloseReason> closed = receiver.closed().toCompletableFuture();
-        var unused = closed.thenRun(wakeup::signal);
+        var _ = closed.thenRun(wakeup::signal);
         while (true) {
             // Clears any interrupt that the subscriber's code has left.
             Thread.interrupted();

@@ -59,7 +59,7 @@ final class TopicDestination implements Destination {
         return waiting.stream()
                 .map(Event::position)
                 .takeWhile(position -> !position.isNewTo(last))
-                .reduce(EventPosition.START, (earlier, later) -> later);
+                .reduce(EventPosition.START, (_, later) -> later);
     }
 
     @Override

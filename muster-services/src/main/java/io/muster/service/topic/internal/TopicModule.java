@@ -145,7 +145,7 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
 
     private MessageType<?> type(Type type) {
         return types.computeIfAbsent(
-                type, absent -> MessageType.of(type, stalls.waiting().builds()));
+                type, _ -> MessageType.of(type, stalls.waiting().builds()));
     }
 
     @Override

@@ -47,11 +47,11 @@ final class TopicQueries {
                 "topics",
                 Boolean.class,
                 Statuses.class,
-                none -> new Statuses(tables.topics.rows().keySet().stream()
+                _ -> new Statuses(tables.topics.rows().keySet().stream()
                         .sorted()
                         .map(name -> tables.status(name, ""))
                         .toList()));
-        consumers = ServiceQuery.declare(group, "consumers", Boolean.class, Parties.class, none -> {
+        consumers = ServiceQuery.declare(group, "consumers", Boolean.class, Parties.class, _ -> {
             List<TopicTables.Party> all = new ArrayList<>();
             for (String topic : tables.topicsWithConsumers()) {
                 tables.consumers(topic).keySet().forEach(name -> all.add(new TopicTables.Party(topic, name)));

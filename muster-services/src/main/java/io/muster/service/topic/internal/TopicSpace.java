@@ -279,7 +279,7 @@ final class TopicSpace {
 
     private void evict(String topic, long first, long bytes) {
         if (group.leadingTerm() > 0) {
-            var unused = group.call(
+            var _ = group.call(
                     new TopicCommand.Evict(topic, first, bytes), group.options().withForward(false));
         }
     }

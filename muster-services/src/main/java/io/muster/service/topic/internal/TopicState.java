@@ -59,11 +59,11 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
     @Override
     public int level(TopicCommand command) {
         return switch (command) {
-            case TopicCommand.SetClock it -> Levels.TIME_OF_DAY;
-            case TopicCommand.Evict it -> Levels.ONE_BUDGET;
-            case TopicCommand.Republish it -> Levels.ONE_BUDGET;
-            case TopicCommand.Upgrade it -> Levels.LARGE_EVENTS;
-            case TopicCommand.Piece it -> Levels.LARGE_EVENTS;
+            case TopicCommand.SetClock _ -> Levels.TIME_OF_DAY;
+            case TopicCommand.Evict _ -> Levels.ONE_BUDGET;
+            case TopicCommand.Republish _ -> Levels.ONE_BUDGET;
+            case TopicCommand.Upgrade _ -> Levels.LARGE_EVENTS;
+            case TopicCommand.Piece _ -> Levels.LARGE_EVENTS;
             case TopicCommand.Relay it ->
                 it.events().stream().anyMatch(event -> event.position().recovery() != 0) ? Levels.LARGE_EVENTS : 1;
             default -> 1;

@@ -86,8 +86,8 @@ final class TopicTables {
 
     TopicTables() {
         topics.index(this::topicChanged);
-        checkpoints.index((key, before, after) -> {
-            SortedMap<String, Long> ofTopic = consumers.computeIfAbsent(key.topic, topic -> new TreeMap<>());
+        checkpoints.index((key, _, after) -> {
+            SortedMap<String, Long> ofTopic = consumers.computeIfAbsent(key.topic, _ -> new TreeMap<>());
             if (after != null) {
                 ofTopic.put(key.name, after);
             } else if (ofTopic.remove(key.name) != null && ofTopic.isEmpty()) {
@@ -108,7 +108,7 @@ final class TopicTables {
             handled.remove(name);
             return;
         }
-        Handled known = handled.computeIfAbsent(name, first -> new Handled());
+        Handled known = handled.computeIfAbsent(name, _ -> new Handled());
         long below = Collections.min(consumers(name).values());
         // A snapshot loads the checkpoints before the messages and the topics.
         Topic topic = topics.find(name);

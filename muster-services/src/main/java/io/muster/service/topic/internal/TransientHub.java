@@ -100,7 +100,7 @@ final class TransientHub {
         limits.watch(SUBSCRIBERS, subscribers::size);
         limits.watch(PRODUCERS, producers::size);
         limits.watchEach(OF_TOPIC, () -> subscribers.stream()
-                .collect(Collectors.toMap(TransientSubscriber::topic, each -> 1, Integer::sum)));
+                .collect(Collectors.toMap(TransientSubscriber::topic, _ -> 1, Integer::sum)));
         // These request handlers are never removed; they end with the node.
         DELIVER.serve(node.requests(), batch -> {
             batch.messages.forEach(message -> deliver(batch.from, message));

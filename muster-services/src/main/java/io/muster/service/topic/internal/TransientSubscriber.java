@@ -112,7 +112,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
     }
 
     private Source source(String node) {
-        return sources.computeIfAbsent(node, added -> new Source());
+        return sources.computeIfAbsent(node, _ -> new Source());
     }
 
     /**

@@ -76,7 +76,7 @@ final class HeldWork {
     }
 
     void start(Stalls stalls) {
-        var unused = stalls.watch(() -> found);
+        var _ = stalls.watch(() -> found);
         driver.start(this::step);
     }
 

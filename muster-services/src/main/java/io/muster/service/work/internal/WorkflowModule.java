@@ -125,7 +125,7 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
         builtIn.startOnMember();
         shards.lead(JournalState.PART, leader -> new JournalWorker(builtIn, store, leader, stalls.outcomes()));
         started().held().start(stalls);
-        var unused = stalls.watch(catalog.monitor().permits()::stalls);
+        var _ = stalls.watch(catalog.monitor().permits()::stalls);
         jobs.audit().start(node.host());
     }
 

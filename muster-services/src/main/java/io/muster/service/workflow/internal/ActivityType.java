@@ -263,7 +263,7 @@ public final class ActivityType implements RecordedArguments.Callee {
     public void requireWhole(Builds builds, Bytes encoded) {
         builds.beforeWrite(place);
         try {
-            var unused = builds.read(() -> arguments.decode(encoded.array()));
+            var _ = builds.read(() -> arguments.decode(encoded.array()));
         } catch (MalformedValueException notNewer) {
             // Ignored: the attempt decodes the arguments again, and reports the failure.
         }

@@ -82,7 +82,7 @@ public final class BulkActions {
             if (!dryRun) {
                 apply(runOf(engine, info), action, info, scope.apply(info));
             } else if (action == WorkflowSearch.Action.RETRY) {
-                var unused = engine.execution(info.type(), info.key()).previewRetry(-1, false);
+                var _ = engine.execution(info.type(), info.key()).previewRetry(-1, false);
             }
             return Optional.empty();
         });

@@ -59,7 +59,7 @@ public final class CodeVerification {
 
     /** Unlike {@link WorkflowType#fingerprint}, this needs no instance. The jar stands in for the instance's fields. */
     private long fingerprint(String name) {
-        return fingerprints.computeIfAbsent(name, any -> {
+        return fingerprints.computeIfAbsent(name, _ -> {
             WorkflowType type = Objects.requireNonNull(catalog.workflow(name));
             long code = 31 * CodeFingerprint.of(type.codeClass(), catalog.implementations())
                     + CodeSources.hash(type.codeClass());

@@ -213,7 +213,7 @@ class ExecutionClient implements WorkflowExecution {
     @Override
     public <T> Optional<T> published(String name, Class<T> valueType) {
         try {
-            return awaitPublished(name, valueType, value -> true, Duration.ZERO);
+            return awaitPublished(name, valueType, _ -> true, Duration.ZERO);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CallInterruptedException("a read", null);

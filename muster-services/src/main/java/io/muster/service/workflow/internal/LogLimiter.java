@@ -41,7 +41,7 @@ final class LogLimiter {
     /** Returns the number of lines left out since the last one, or -1 to leave this one out. */
     private synchronized long admit(String subject) {
         long now = host.nanoTime();
-        Window window = windows.computeIfAbsent(subject, absent -> new Window());
+        Window window = windows.computeIfAbsent(subject, _ -> new Window());
         if (window.lines == 0 || now - window.began >= WINDOW.toNanos()) {
             window.began = now;
             window.lines = 0;

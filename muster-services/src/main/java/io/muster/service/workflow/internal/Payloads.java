@@ -110,7 +110,7 @@ public final class Payloads {
     /** Returns the stored place of a signal, by name and class, because one name can be used with several classes. */
     private StoredPlace signalPlace(String name, Class<?> type) {
         return signalTypes
-                .computeIfAbsent(type, same -> StoredPlace.of(name, signalCodec(type)))
+                .computeIfAbsent(type, _ -> StoredPlace.of(name, signalCodec(type)))
                 .named("signal<" + TypeNames.of(type) + "> '" + name + "'");
     }
 
@@ -203,7 +203,7 @@ public final class Payloads {
         builds.beforeRead(signalPlace(name, sent));
         try {
             TypeCodec<Object> codec = signalCodec(sent);
-            var unused = builds.<@Nullable Object>read(
+            var _ = builds.<@Nullable Object>read(
                     () -> codec.decode(signal.value().array()));
         } catch (MalformedValueException notNewer) {
             // Ignored: the caller decodes the signal again, and reports the failure.
@@ -278,7 +278,7 @@ public final class Payloads {
 
     private TypeCodec<Object> signalCodec(Class<?> type) {
         try {
-            return signalCodecs.computeIfAbsent(type, same -> codec(type, type.getSimpleName()));
+            return signalCodecs.computeIfAbsent(type, _ -> codec(type, type.getSimpleName()));
         } catch (IllegalArgumentException e) {
             throw Refusals.invalid("a signal, an answer or a published value cannot be a " + type.getName()
                     + "; use a record. " + e.getMessage());

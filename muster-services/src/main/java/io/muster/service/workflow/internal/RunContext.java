@@ -129,7 +129,7 @@ final class RunContext implements WorkflowContext {
     }
 
     private void tell(Runnable call) {
-        var unused = engine(() -> {
+        var _ = engine(() -> {
             call.run();
             return true;
         });
@@ -193,7 +193,7 @@ final class RunContext implements WorkflowContext {
     @Override
     public Task<@Nullable Void> timer(Duration duration) {
         Duration time = bounded(duration);
-        return new Step<@Nullable Void>(engine(() -> steps.timer(time)), result -> null);
+        return new Step<@Nullable Void>(engine(() -> steps.timer(time)), _ -> null);
     }
 
     @Override
@@ -296,7 +296,7 @@ final class RunContext implements WorkflowContext {
             return this.<@Nullable Object>whole(() -> catalog.payloads().decodeWhole(what, codec, result.value()));
         } catch (ServiceException refusal) {
             // Throws if the value does not fit at all. Otherwise it loses elements, which must not pass for a failure.
-            var unused = Payloads.decode(what, codec, result.value());
+            var _ = Payloads.decode(what, codec, result.value());
             throw engine(() -> steps.stall("a build that keeps all elements (" + refusal.getMessage() + ")"));
         }
     }
@@ -490,7 +490,7 @@ final class RunContext implements WorkflowContext {
 
         Step<@Nullable Void> withoutResult() {
             return new Step<@Nullable Void>(slot, result -> {
-                var unused = decoder.apply(result);
+                var _ = decoder.apply(result);
                 return null;
             });
         }

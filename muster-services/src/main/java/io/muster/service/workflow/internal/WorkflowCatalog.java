@@ -222,8 +222,8 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         Type argumentType = parameters.length == 0 ? Void.class : parameters[0];
         WorkflowType failureJob = onFailure.isEmpty() ? null : requireFailureJob(onFailure, argumentType);
         ActivityType activity = new ActivityType(name, attempts, bean, method, payloads, body, true);
-        WorkflowCode<@Nullable Object, @Nullable Void> code = (argument, wf) -> {
-            var unused = activity.call(parameters.length == 0 ? new Object[0] : new @Nullable Object[] {argument});
+        WorkflowCode<@Nullable Object, @Nullable Void> code = (argument, _) -> {
+            var _ = activity.call(parameters.length == 0 ? new Object[0] : new @Nullable Object[] {argument});
             return null;
         };
         WorkflowType added = new WorkflowType(
@@ -312,7 +312,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
                                 values -> invoke(method, implementation, values)));
             }
         }
-        InvocationHandler handler = (proxy, method, given) -> {
+        InvocationHandler handler = (_, method, given) -> {
             @Nullable Object[] values = given == null ? new Object[0] : given;
             ActivityType activity = method.getDeclaringClass() == Object.class ? null : byMethod.get(method.getName());
             return activity != null && ActivityType.journaled()

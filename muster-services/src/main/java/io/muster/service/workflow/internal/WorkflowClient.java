@@ -224,7 +224,7 @@ public final class WorkflowClient implements Workflows {
     public List<WorkflowSearch.Count> counts() {
         Map<String, Map<WorkflowState, Long>> sums = new TreeMap<>();
         for (WorkflowSearch.Count count : engine().counts()) {
-            sums.computeIfAbsent(count.type(), type -> new EnumMap<>(WorkflowState.class))
+            sums.computeIfAbsent(count.type(), _ -> new EnumMap<>(WorkflowState.class))
                     .merge(count.state(), count.count(), Long::sum);
         }
         List<WorkflowSearch.Count> counts = new ArrayList<>();
@@ -235,7 +235,7 @@ public final class WorkflowClient implements Workflows {
 
     @Override
     public WorkflowSearch.Progress applyToPage(WorkflowSearch.Action action, WorkflowSearch page, boolean dryRun) {
-        return applyToPage(action, () -> search(page), info -> page, dryRun).progress();
+        return applyToPage(action, () -> search(page), _ -> page, dryRun).progress();
     }
 
     /** Applies an action to a page. {@code scope} gives the search that selects the ancestors to cancel first. */

@@ -209,7 +209,7 @@ public final class WorkflowMonitor {
 
     /** Reports an execution that has closed with unread signals. */
     public void signalsUnread(String type, String key, Collection<String> names) {
-        names.forEach(name -> count("muster_workflow_signals_unread_total", type));
+        names.forEach(_ -> count("muster_workflow_signals_unread_total", type));
         warn(ServiceCodes.SIGNALS_UNREAD, type, key, "has ended with " + describeUnread(names), null);
     }
 

@@ -232,7 +232,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
     /** Returns why this code cannot decode an input; empty if it can, or if a newer build may have written it. */
     public Optional<String> misfit(Bytes encodedInput) {
         try {
-            var unused = wholeInput(encodedInput);
+            var _ = wholeInput(encodedInput);
             return Optional.empty();
         } catch (Unreadable newer) {
             return Optional.empty();

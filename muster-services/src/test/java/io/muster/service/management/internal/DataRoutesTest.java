@@ -270,7 +270,7 @@ class DataRoutesTest {
                 case "put?" -> model.put(key, round);
                 default -> model.putIfAbsent(key, round);
             }
-            var unused = cluster.fork("n1", () -> admin("n1").post(target, body));
+            var _ = cluster.fork("n1", () -> admin("n1").post(target, body));
             cluster.sim().runFor(Duration.ofMillis(random.nextInt(10)));
             cluster.strike(random);
             cluster.sim().runFor(Duration.ofSeconds(5));

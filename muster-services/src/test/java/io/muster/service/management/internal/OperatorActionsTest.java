@@ -331,9 +331,9 @@ class OperatorActionsTest {
     @Test
     void locksAreFoundByPrefixAndTellTheirMode() throws Exception {
         for (String name : List.of("a", "report", "report-2", "z")) {
-            var unused = services.locks().lock(name).acquire(ServiceCluster.T);
+            var _ = services.locks().lock(name).acquire(ServiceCluster.T);
         }
-        var unused = services.locks().readWriteLock("report-1").readLock().acquire(ServiceCluster.T);
+        var _ = services.locks().readWriteLock("report-1").readLock().acquire(ServiceCluster.T);
         assertEquals(List.of("report false", "report-1 true", "report-2 false"), locks("prefix=report"));
         assertEquals(List.of("report false"), locks("prefix=report&limit=1"));
         assertEquals(List.of("report-1 true", "report-2 false"), locks("prefix=report&after=report"));
@@ -350,7 +350,7 @@ class OperatorActionsTest {
     @Test
     void anyMemberIsDrainedAndResumed() {
         String leader = cluster.sim().leader(services.node().groups().getFirst());
-        var unused = new AdminCalls(new ManagementApi(cluster.on(leader))).get("node");
+        var _ = new AdminCalls(new ManagementApi(cluster.on(leader))).get("node");
         AdminCalls other = new AdminCalls(new ManagementApi(cluster.on(cluster.other(leader))));
         other.post("members/drain?id=" + leader, "").is(200, "done");
         pass(5);
@@ -383,7 +383,7 @@ class OperatorActionsTest {
 
     @Test
     void aMonitorSeesOnlyTheClassOfAScheduleFailure() {
-        var unused = services.schedules().register("report", Schedule.every(Duration.ofDays(1)), run -> {
+        var _ = services.schedules().register("report", Schedule.every(Duration.ofDays(1)), run -> {
             throw new IllegalStateException("private");
         });
         pass(3);

@@ -54,7 +54,7 @@ class DurableTopicTest {
     void aConsumerThatIsDeadForAMinuteResumesWithoutAGap() {
         try (ServiceCluster cluster = cluster(1, services -> {
             if (services.node().id().equals("n3")) {
-                var unused = topic(services).consume("audit", seen::add);
+                var _ = topic(services).consume("audit", seen::add);
             }
         })) {
             DurableTopic<Integer> topic = topic(cluster.on("n1"));
@@ -78,7 +78,7 @@ class DurableTopicTest {
         for (long seed : SeedRange.of(1, 20).toArray()) {
             seen.clear();
             try (ServiceCluster cluster = cluster(seed, services -> {
-                var unused = topic(services).consume("audit", seen::add);
+                var _ = topic(services).consume("audit", seen::add);
                 services.node().host().start("publisher", () -> publish(services));
             })) {
                 SplittableRandom random = new SplittableRandom(seed);
@@ -114,7 +114,7 @@ class DurableTopicTest {
             topic.publishAll(range(0, 3));
             cluster.sim().runFor(Duration.ofSeconds(2));
             first.close();
-            var unused = topic(cluster.on("n2")).consume("audit", seen::add);
+            var _ = topic(cluster.on("n2")).consume("audit", seen::add);
             cluster.sim().runFor(Duration.ofSeconds(3));
             assertEquals(range(0, 3), values());
         }
@@ -131,7 +131,7 @@ class DurableTopicTest {
             }));
             topic.publishAll(range(0, 3));
             cluster.sim().runFor(Duration.ofSeconds(2));
-            var unused = topic(cluster.on("n2")).consume("audit", seen::add);
+            var _ = topic(cluster.on("n2")).consume("audit", seen::add);
             cluster.sim().runFor(Duration.ofSeconds(3));
             assertEquals(range(0, 3), values());
         }
@@ -165,7 +165,7 @@ class DurableTopicTest {
                     .contains("numbers"));
             assertEquals(10, topic.read(0, 100).size());
 
-            var unused = topic(cluster.on("n2")).consume("audit", seen::add);
+            var _ = topic(cluster.on("n2")).consume("audit", seen::add);
             cluster.sim().runFor(Duration.ofSeconds(2));
             topic.publishAll(range(10, 20));
             cluster.sim().runFor(Duration.ofSeconds(1));
@@ -190,7 +190,7 @@ class DurableTopicTest {
                     "MUSTER-0947",
                     assertThrows(ServiceException.class, () -> topic.publishAll(range(0, 11)))
                             .code());
-            var unused = topic.consume("audit", seen::add);
+            var _ = topic.consume("audit", seen::add);
             cluster.sim().runFor(Duration.ofSeconds(2));
             assertEquals(range(15, 25), values());
             assertEquals(15, seen.getFirst().missed());
@@ -240,7 +240,7 @@ class DurableTopicTest {
             assertTrue(assertThrows(OverloadedException.class, () -> other.publish(1))
                     .getMessage()
                     .contains("muster.topics.max-bytes"));
-            var unused = topic(cluster.on("n1")).consume("audit", seen::add);
+            var _ = topic(cluster.on("n1")).consume("audit", seen::add);
             cluster.sim().runFor(Duration.ofSeconds(1));
             assertEquals(0, other.publish(1));
         }

@@ -67,7 +67,7 @@ class TransientTopicTest {
                 Map.of(),
                 services -> {
                     if (services.node().id().equals("n3")) {
-                        var unused = services.topics()
+                        var _ = services.topics()
                                 .transientTopic("prices", Integer.class)
                                 .subscribe(seen::add);
                     }

@@ -52,7 +52,7 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
         fill(ballast);
         Duration gap;
         try {
-            Duration unused = scene.progress().takeGap();
+            Duration _ = scene.progress().takeGap();
             // Its log still has one or two preallocated segments.
             Await.until("node " + victim.id() + " has transferred leadership", TIMEOUT, () -> victim.firstLine(
                             "LeadershipTransferred[", before)

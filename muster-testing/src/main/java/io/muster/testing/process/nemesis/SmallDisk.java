@@ -36,7 +36,7 @@ public final class SmallDisk implements AutoCloseable {
 
     private static boolean run(String... command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String unused = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String _ = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return process.onExit().join().exitValue() == 0;
     }
 

@@ -70,7 +70,7 @@ final class CallerCheck {
                 .forEach(type -> callers.put(type, ClassMembers.methods(type)));
         callers.keySet().removeIf(Callers::isTest);
         Function<Class<?>, LocalFields> fields = type -> {
-            LocalFields local = new LocalFields(type, code, new InjectedValues(container, true), (bean, field) -> true);
+            LocalFields local = new LocalFields(type, code, new InjectedValues(container, true), (_, _) -> true);
             local.changed().addAll(data.staticRecords());
             return local;
         };

@@ -133,7 +133,7 @@ final class CallerFilter {
 
     /** Returns whether two supertypes of an application class declare one method. Those of Object do not count. */
     private boolean overrides(DataFlow flow, Class<?> type) {
-        return overriding.computeIfAbsent(type, any -> {
+        return overriding.computeIfAbsent(type, _ -> {
             Set<String> seen = new HashSet<>();
             return flow.application().contains(type)
                     && !CopyObjects.supertypes(type).stream()

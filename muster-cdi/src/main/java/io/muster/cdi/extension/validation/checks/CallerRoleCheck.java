@@ -131,7 +131,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                     .filter(at -> !hasKey(flow, path.subList(at + 1, path.size())))
                     .filter(at -> isResubscribed(flow, path.get(at)) || isSecondAttempt(flow, path.get(at), call))
                     .findFirst()
-                    .ifPresent(at -> problems.report(
+                    .ifPresent(_ -> problems.report(
                             Severity.WARNING,
                             DeploymentWarnings.RETRIED_WRITE,
                             where,

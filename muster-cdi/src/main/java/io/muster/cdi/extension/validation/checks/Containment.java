@@ -87,7 +87,7 @@ public final class Containment {
         beans.forEach(bean -> byClass.put(bean.javaClass(), bean));
         this.objects = new CopyObjects(List.copyOf(byClass.keySet()), container, code);
         LocalFields local = new LocalFields(
-                beans.getFirst().javaClass(), code, new InjectedValues(container, true), (type, field) -> false);
+                beans.getFirst().javaClass(), code, new InjectedValues(container, true), (_, _) -> false);
         this.interceptions = new Interceptions(container, byClass, local.libraries());
     }
 
@@ -226,7 +226,7 @@ public final class Containment {
             breaches.add(method + " has no code that could be checked");
             return;
         }
-        read(method, file, any -> true);
+        read(method, file, _ -> true);
     }
 
     /** Nothing tells which expression has made a lambda, so all of its host with the same interface count. */
@@ -401,7 +401,7 @@ public final class Containment {
             Kind verdict = code.verdict(target, use.method());
             if (objects.isRead(target) && verdict != Kind.SAFE) {
                 reached.computeIfAbsent(
-                        new Place(target, use.method()), any -> caller.then(0, target, use.method(), false));
+                        new Place(target, use.method()), _ -> caller.then(0, target, use.method(), false));
             } else {
                 known &= SharedAccess.isContained(target, use, verdict);
             }
@@ -423,7 +423,7 @@ public final class Containment {
         // The first call creates a live bean, which would then keep what it has read from the copy.
         boolean readsCopy = live
                 && LocalFields.initializers(bean).stream()
-                        .flatMap(each -> code.from(each, bean, call -> true).steps().stream())
+                        .flatMap(each -> code.from(each, bean, _ -> true).steps().stream())
                         .anyMatch(step -> step.use().isVirtual()
                                 && objects.beans.stream().anyMatch(step.type()::isAssignableFrom));
         return intercepted

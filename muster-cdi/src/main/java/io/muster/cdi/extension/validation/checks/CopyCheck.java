@@ -82,7 +82,7 @@ record CopyCheck(
         return change.site().path().stream()
                 .dropWhile(step -> !step.equals(caller))
                 .takeWhile(step -> step.chain().type() == caller.chain().type())
-                .reduce(caller, (outer, inner) -> inner);
+                .reduce(caller, (_, inner) -> inner);
     }
 
     /** Returns whether a write stores an object, as an argument, as a part of one, or as an element of one. */

@@ -90,7 +90,7 @@ record EventSubclassCheck(
     }
 
     private Stream<CodeWalk.Step> steps(Method method, Class<?> owner) {
-        return code.from(method, owner, call -> true).steps().stream();
+        return code.from(method, owner, _ -> true).steps().stream();
     }
 
     private List<Annotation> qualifiers(AnnotatedElement element) {

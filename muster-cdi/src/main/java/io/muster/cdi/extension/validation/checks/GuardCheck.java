@@ -44,7 +44,7 @@ record GuardCheck(Interceptions container, Severity certain, Problems problems) 
             Class<?> caller = call.site().path().stream()
                     .flatMap(site -> Stream.ofNullable(byCallee.get(site.chain())))
                     .<Class<?>>map(BeanCall::bean)
-                    .reduce(flow.application().bean(), (first, second) -> second);
+                    .reduce(flow.application().bean(), (_, second) -> second);
             if (!call.site().chain().reviewed() && isIntercepted(flow, caller, call)) {
                 Site site = call.site();
                 Reporter reporter = (severity, code, text) -> problems.report(

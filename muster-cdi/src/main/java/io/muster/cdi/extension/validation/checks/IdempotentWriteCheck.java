@@ -93,7 +93,7 @@ record IdempotentWriteCheck(
                 : CopyObjects.supertypes(type).stream().anyMatch(IdempotentWriteCheck::isAnnotated)) {
             reportNoEffect(type.getSimpleName());
         }
-        LocalFields local = new LocalFields(type, code, new InjectedValues(container, true), (bean, field) -> true);
+        LocalFields local = new LocalFields(type, code, new InjectedValues(container, true), (_, _) -> true);
         for (Method method : covered) {
             boolean mayWrite = replicated.contains(type)
                     ? effects.all().stream().noneMatch(effect -> effect.method().equals(method) && !effect.write())

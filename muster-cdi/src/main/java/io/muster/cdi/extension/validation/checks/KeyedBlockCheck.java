@@ -158,7 +158,7 @@ record KeyedBlockCheck(
                 .using(use -> is(use, "jakarta/enterprise/event/Event\\.fireAsync"))
                 .anyMatch(this::isKeyed);
         return flow.trace().fired.stream()
-                .filter(event -> fires)
+                .filter(_ -> fires)
                 .flatMap(event -> event.classes(flow.application().bean()))
                 .toList();
     }

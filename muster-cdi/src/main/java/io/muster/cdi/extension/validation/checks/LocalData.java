@@ -30,7 +30,7 @@ final class LocalData {
 
     void addWrite(DataFlow write) {
         write.fields().edits().forEach((field, edits) -> {
-            byWrites.computeIfAbsent(field, any -> EnumSet.noneOf(Edit.class)).addAll(edits);
+            byWrites.computeIfAbsent(field, _ -> EnumSet.noneOf(Edit.class)).addAll(edits);
             if (!write.changesState()) {
                 onlyRecord.add(field);
             }

@@ -67,7 +67,7 @@ final class SavedTypes {
     }
 
     private Types types(Effect effect) {
-        return known.computeIfAbsent(effect, any -> {
+        return known.computeIfAbsent(effect, _ -> {
             Set<Object> returned = effect.takesResult()
                     ? new HashSet<>()
                     : data(effect, effect.method().getGenericReturnType());

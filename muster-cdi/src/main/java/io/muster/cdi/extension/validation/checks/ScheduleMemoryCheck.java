@@ -139,7 +139,7 @@ public final class ScheduleMemoryCheck {
     }
 
     private DataFlow analyze(Class<?> bean, Executable method) {
-        DataFlow flow = fields.computeIfAbsent(bean, any -> new LocalFields(bean, code, values, (type, field) -> true))
+        DataFlow flow = fields.computeIfAbsent(bean, _ -> new LocalFields(bean, code, values, (_, _) -> true))
                 .flow(DataFlow.Role.OUTSIDE);
         try {
             flow.analyze(method, bean, new HeapObject.Shared(bean, true));

@@ -92,7 +92,7 @@ record UnroutedUseCheck(Deployment deployment, CodeWalk code, Severity severity,
         for (ReplicatedBean<?> bean : deployment.beans()) {
             for (BeanMethod method : bean.methods()) {
                 if (use.isVirtual()
-                        && code.from(method.invoker().method(), bean.javaClass(), call -> true).steps().stream()
+                        && code.from(method.invoker().method(), bean.javaClass(), _ -> true).steps().stream()
                                 .anyMatch(step -> step.in() == owner
                                         && step.use().method().equals(use.method()))) {
                     return true;

@@ -113,7 +113,7 @@ public record CodeCheck(
     /** Returns the writes that can call a method of {@code type} whose name matches the pattern {@code methods}. */
     private List<Method> writesCalling(Class<?> type, String methods) {
         return table.writes().values().stream()
-                .filter(write -> walk.from(write, javaClass, call -> true).steps().stream()
+                .filter(write -> walk.from(write, javaClass, _ -> true).steps().stream()
                         .anyMatch(step -> step.use().isCall()
                                 && step.type() == type
                                 && step.use().name().matches(methods)))
@@ -131,7 +131,7 @@ public record CodeCheck(
         for (Method method : methods) {
             Set<Class<?>> types = new LinkedHashSet<>();
             Class<?> unnamed = Stages.isAsync(method) ? Exception.class : RuntimeException.class;
-            for (CodeWalk.Step step : walk.from(method, javaClass, call -> true).steps()) {
+            for (CodeWalk.Step step : walk.from(method, javaClass, _ -> true).steps()) {
                 if (step.use().opcode() == Opcode.NEW && unnamed.isAssignableFrom(step.type())) {
                     types.add(step.type());
                 }

@@ -43,7 +43,7 @@ record InstanceUse(Class<?> bean, CodeWalk code, Set<Field> injected, Set<Class<
     /** Returns the fields of the bean that a method loads, also in the bean's methods and lambdas that it reaches. */
     Set<Field> loadedFields(Method method) {
         Set<String> reached = new HashSet<>(Set.of(Classes.signature(method)));
-        code.from(method, bean, call -> true).steps().stream()
+        code.from(method, bean, _ -> true).steps().stream()
                 .filter(step -> step.type().isAssignableFrom(bean))
                 .forEach(step -> reached.add(step.use().method()));
         return ClassMembers.hierarchy(bean)

@@ -24,7 +24,7 @@ final class ListSources {
     ListSources(Config config, Collection<String> names) {
         Map<String, Set<String>> parts = new HashMap<>();
         names.forEach(name -> KeyCatalog.listOf(name)
-                .ifPresent(list -> parts.computeIfAbsent(list, any -> new HashSet<>(List.of(list, list + "[0]")))
+                .ifPresent(list -> parts.computeIfAbsent(list, _ -> new HashSet<>(List.of(list, list + "[0]")))
                         .add(name)));
         if (parts.isEmpty()) {
             return;

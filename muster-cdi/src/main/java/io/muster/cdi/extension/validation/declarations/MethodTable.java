@@ -56,7 +56,7 @@ public final class MethodTable {
     private final Set<Method> unmarked = new HashSet<>();
 
     public MethodTable(AnnotatedType<?> type, Problems problems) {
-        this(type, method -> false, problems);
+        this(type, _ -> false, problems);
     }
 
     /** Classifies the methods. {@code stateless} tells whether a method certainly uses no state. */

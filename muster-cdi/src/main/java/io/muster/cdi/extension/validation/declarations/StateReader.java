@@ -102,7 +102,7 @@ final class StateReader {
 
     private LocalFields localFields(CodeWalk walk) {
         return new LocalFields(
-                type.getJavaClass(), walk, new InjectedValues(container, false), (bean, field) -> isState(field));
+                type.getJavaClass(), walk, new InjectedValues(container, false), (_, field) -> isState(field));
     }
 
     /** Returns whether a field is an {@code @EJB} of an enterprise bean, whose author is told to inject it. */

@@ -156,7 +156,7 @@ public record ApplicationClasses(Class<?> bean, CodeWalk files, boolean librarie
     public static @Nullable Executable executable(Class<?> owner, String method) {
         return EXECUTABLES
                 .get(owner)
-                .computeIfAbsent(method, any -> findExecutable(owner, method))
+                .computeIfAbsent(method, _ -> findExecutable(owner, method))
                 .orElse(null);
     }
 

@@ -118,7 +118,7 @@ public final class BeanEffects {
     }
 
     public void add(Class<?> bean, Effect effect) {
-        beans.computeIfAbsent(bean, any -> new LinkedHashMap<>()).put(Classes.signature(effect.method()), effect);
+        beans.computeIfAbsent(bean, _ -> new LinkedHashMap<>()).put(Classes.signature(effect.method()), effect);
     }
 
     public List<Effect> all() {

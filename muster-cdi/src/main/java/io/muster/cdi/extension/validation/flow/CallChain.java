@@ -58,7 +58,7 @@ public final class CallChain {
     public CallChain then(int index, Class<?> owner, String callee, boolean calleeReviewed) {
         return callees.computeIfAbsent(
                 new Callee(index, owner, callee, calleeReviewed),
-                key -> new CallChain(this, index, owner, callee, reviewed || calleeReviewed));
+                _ -> new CallChain(this, index, owner, callee, reviewed || calleeReviewed));
     }
 
     /** Returns the calls that lead to the last method, the outermost first. */

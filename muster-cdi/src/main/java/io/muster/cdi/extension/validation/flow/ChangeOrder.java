@@ -93,7 +93,7 @@ public final class ChangeOrder {
                     site -> Loops.reachable(
                             body.instructions(),
                             body.instructions().get(site.index()).successors(),
-                            any -> false));
+                            _ -> false));
             // Ignore a throw that depends on the operation's result, except in a loop, where an earlier iteration may
             // have changed the state.
             boolean tells = CONDITIONAL.matcher(change.operation()).matches()

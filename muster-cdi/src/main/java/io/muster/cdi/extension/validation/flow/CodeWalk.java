@@ -96,7 +96,7 @@ public final class CodeWalk {
 
     /** Returns the result of {@link CallTable#verdict}, which is costly. */
     public Kind verdict(Class<?> type, String method) {
-        return verdicts.computeIfAbsent(new Place(type, method), any -> CallTable.verdict(type.getName(), method));
+        return verdicts.computeIfAbsent(new Place(type, method), _ -> CallTable.verdict(type.getName(), method));
     }
 
     /** The class file of a class. */
@@ -116,7 +116,7 @@ public final class CodeWalk {
 
     /** Returns the exceptions that a call can construct, also through constructor references and default methods. */
     public List<Class<?>> exceptions(Method start, Class<?> bean) {
-        return from(start, bean, call -> true, true).steps().stream()
+        return from(start, bean, _ -> true, true).steps().stream()
                 .filter(step -> step.use().name().equals("<init>") && Exception.class.isAssignableFrom(step.type()))
                 .filter(step -> !MusterException.class.isAssignableFrom(step.type()))
                 .<Class<?>>map(Step::type)

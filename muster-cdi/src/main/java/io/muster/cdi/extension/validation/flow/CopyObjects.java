@@ -117,7 +117,7 @@ public final class CopyObjects {
 
     /** Returns the concrete subclasses of a class that is read, or empty if they cannot be listed. */
     private Optional<List<Class<?>>> subclasses(Class<?> type) {
-        return subclasses.computeIfAbsent(type, any -> {
+        return subclasses.computeIfAbsent(type, _ -> {
             if (Modifier.isFinal(type.getModifiers())) {
                 return Optional.of(List.of());
             }

@@ -82,7 +82,7 @@ public final class FieldModel {
         } else {
             edit = operation.matches("an .*|.*\\.(set|fill|arraycopy)") && !accumulates ? Edit.ASSIGN : Edit.ADD;
         }
-        edits.computeIfAbsent(field, any -> EnumSet.noneOf(Edit.class)).add(edit);
+        edits.computeIfAbsent(field, _ -> EnumSet.noneOf(Edit.class)).add(edit);
     }
 
     private void assign(Context context, Field field, Value value) {

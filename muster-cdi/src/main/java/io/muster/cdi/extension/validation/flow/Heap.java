@@ -102,7 +102,7 @@ public final class Heap {
             path.add(slot);
         }
         Value all = content.or(Value.of(new HeapObject.Given(holder.origin(), path)));
-        slots.computeIfAbsent(holder, key -> new LinkedHashMap<>()).put(slot, all);
+        slots.computeIfAbsent(holder, _ -> new LinkedHashMap<>()).put(slot, all);
         return all;
     }
 
@@ -134,7 +134,7 @@ public final class Heap {
 
     /** Returns whether a value may refer to a part of the state when the analyzed call has ended. */
     public boolean isKept(Value value) {
-        return isKept(value, slot -> true);
+        return isKept(value, _ -> true);
     }
 
     public boolean isKept(Value value, Predicate<String> through) {
@@ -143,7 +143,7 @@ public final class Heap {
 
     /** Returns the objects of a value and all that they contain. */
     public Set<HeapObject> reachable(Value value) {
-        return reachable(value, slot -> true);
+        return reachable(value, _ -> true);
     }
 
     /** Returns the objects of a value and those that it contains through the given slots. */
@@ -185,7 +185,7 @@ public final class Heap {
             } else if (!(object instanceof HeapObject.Blank
                     || object instanceof HeapObject.Literal
                     || object instanceof HeapObject.Service)) {
-                Map<String, Value> own = slots.computeIfAbsent(object, key -> new LinkedHashMap<>());
+                Map<String, Value> own = slots.computeIfAbsent(object, _ -> new LinkedHashMap<>());
                 Value before = own.getOrDefault(slot, Value.NONE);
                 Value after = before.or(value);
                 if (!after.equals(before)) {

@@ -78,7 +78,7 @@ final class ImplicitInputs {
                             ? hasMark(each)
                             : isHashed(context, each))
                     .findFirst()
-                    .map(each -> identity(context, name))
+                    .map(_ -> identity(context, name))
                     .orElse(Value.NONE);
         } else if (prints(call)) {
             boolean formats = call.name().matches("format(ted)?") || call.type() == Arrays.class;

@@ -136,7 +136,7 @@ public final class LibraryCode {
                             .filter(source -> source.kind() == Kind.UNKNOWN && source.field() == null)
                             .map(LibraryCode::uses)
                             .findFirst()
-                    : doubt(flow, findings, source -> true);
+                    : doubt(flow, findings, _ -> true);
             return new Summary(
                     doubt.orElse(null),
                     flow.returned().objects(),

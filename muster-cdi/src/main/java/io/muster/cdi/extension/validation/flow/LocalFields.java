@@ -111,7 +111,7 @@ public final class LocalFields {
                 .filter(name -> !CodeWalk.isForeign(name))
                 .flatMap(name -> Classes.load(name, user).stream())
                 .forEach(type -> CopyObjects.supertypes(type)
-                        .forEach(parent -> named.computeIfAbsent(parent, any -> new HashSet<>())
+                        .forEach(parent -> named.computeIfAbsent(parent, _ -> new HashSet<>())
                                 .add(type)));
     }
 
@@ -143,7 +143,7 @@ public final class LocalFields {
                     if (use != null
                             && last != null
                             && (use.opcode() == Opcode.PUTFIELD || use.opcode() == Opcode.PUTSTATIC)) {
-                        found.computeIfAbsent(use.name(), any -> new ArrayList<>())
+                        found.computeIfAbsent(use.name(), _ -> new ArrayList<>())
                                 .add(last);
                     }
                     if (instruction.cast().isEmpty()

@@ -80,7 +80,7 @@ public final class ReadAnalysis {
         this.bean = bean;
         this.state = state;
         this.subclasses = subclasses;
-        this.walk = new ReceiverWalk((owner, field) -> List.of(), this::inspect, this::follow);
+        this.walk = new ReceiverWalk((_, _) -> List.of(), this::inspect, this::follow);
     }
 
     /**
@@ -111,10 +111,10 @@ public final class ReadAnalysis {
         Set<Class<?>> created = new HashSet<>();
         ReceiverWalk walk = new ReceiverWalk(
                 injected,
-                (method, body, calls) -> calls.stream()
+                (_, _, calls) -> calls.stream()
                         .filter(call -> call.use().name().equals("<init>"))
                         .forEach(call -> created.add(call.owner())),
-                (call, receiver, target) -> !isMusters(target.getDeclaringClass()));
+                (_, _, target) -> !isMusters(target.getDeclaringClass()));
         ClassMembers.hierarchy(bean)
                 .flatMap(at -> Stream.<Executable>concat(
                         Stream.of(at.getDeclaredConstructors()), Stream.of(at.getDeclaredMethods())))

@@ -48,7 +48,7 @@ public final class Sites {
                 .filter(handler -> handler.covers(site.index()))
                 .map(MethodBody.Handler::target)
                 .toList();
-        return Loops.reachable(body.instructions(), handlers, any -> false).stream()
+        return Loops.reachable(body.instructions(), handlers, _ -> false).stream()
                 .anyMatch(at -> body.instructions().get(at).is(Opcode.Kind.RETURN));
     }
 
@@ -58,7 +58,7 @@ public final class Sites {
         List<Instruction> code = around(site);
         BitSet avoiding = Loops.reachable(code, List.of(0), each -> each == code.get(site.index()));
         return avoiding.stream().noneMatch(at -> code.get(at).is(Opcode.Kind.RETURN))
-                && Loops.reachable(code, List.of(0), any -> false).get(site.index());
+                && Loops.reachable(code, List.of(0), _ -> false).get(site.index());
     }
 
     /** Returns the calls, method references and field accesses of all analyzed methods that pass a test. */

@@ -37,7 +37,7 @@ final class ThreadLocals {
                 || use.name().equals("where")
                 || use.name().startsWith("put");
         if (sets && flow.application().files().verdict(owner, "get") == Kind.THREAD_LOCAL) {
-            stores.computeIfAbsent(receiver.objects(), any -> new HashSet<>()).add(context.site());
+            stores.computeIfAbsent(receiver.objects(), _ -> new HashSet<>()).add(context.site());
         }
     }
 

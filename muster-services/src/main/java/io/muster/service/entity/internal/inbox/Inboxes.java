@@ -103,7 +103,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     }
 
     private Inboxes(PartTables tables) {
-        messages = tables.table("messages", String.class, Message.class, (id, message) -> weight(message));
+        messages = tables.table("messages", String.class, Message.class, (_, message) -> weight(message));
         states = new SavedStates(tables);
         due = tables.timers("due", String.class);
         lastPosition = tables.counter("position");
@@ -136,9 +136,9 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
             }
         }
         if (after != null) {
-            byState.computeIfAbsent(after.state(), state -> new TreeSet<>()).add(id);
+            byState.computeIfAbsent(after.state(), _ -> new TreeSet<>()).add(id);
             if (after.inInbox()) {
-                inboxes.computeIfAbsent(after.call().to(), address -> new TreeMap<>())
+                inboxes.computeIfAbsent(after.call().to(), _ -> new TreeMap<>())
                         .put(after.position(), after);
             }
         }
@@ -311,7 +311,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         }
         Map<ShardId, List<String>> finished = new TreeMap<>();
         for (String id : done.nested().ids()) {
-            finished.computeIfAbsent(MessageIds.shard(id).orElseThrow(), shard -> new ArrayList<>())
+            finished.computeIfAbsent(MessageIds.shard(id).orElseThrow(), _ -> new ArrayList<>())
                     .add(id);
         }
         finished.forEach((shard, ids) -> context.send(shard, new InboxCommand.Forget(ids)));

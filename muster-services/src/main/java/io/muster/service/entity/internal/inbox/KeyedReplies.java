@@ -123,7 +123,7 @@ final class KeyedReplies {
         Reply removed = rows.remove(id);
         if (removed != null) {
             size--;
-            var unused = take(at);
+            var _ = take(at);
             store(rows);
         }
         return removed;

@@ -43,7 +43,7 @@ public final class SavedStates {
     SavedStates(PartTables tables) {
         states = tables.table("states", Address.class, Bytes.class, SavedStates::weight);
         states.index((address, before, after) -> bytes += weight(address, after) - weight(address, before));
-        barred = tables.table("barred", Method.class, Long.class, (method, until) -> 0);
+        barred = tables.table("barred", Method.class, Long.class, (_, _) -> 0);
     }
 
     private static long weight(Address address, @Nullable Bytes state) {

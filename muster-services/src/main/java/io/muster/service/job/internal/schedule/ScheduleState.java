@@ -84,11 +84,11 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         turns = new WaitingTurns(tables);
         definitions =
                 tables.table("definitions", String.class, Definition.class, (name, row) -> weight(name, row.target()));
-        progress = tables.table("progress", String.class, Progress.class, (name, row) -> 0);
+        progress = tables.table("progress", String.class, Progress.class, (_, _) -> 0);
         timers = tables.timers("timers", String.class);
         revisions = tables.counter("revisions");
         periods =
-                new SkippedPeriods(tables.table("skipped", String.class, SkippedPeriods.Row.class, (name, row) -> 200));
+                new SkippedPeriods(tables.table("skipped", String.class, SkippedPeriods.Row.class, (_, _) -> 200));
         clock = tables.clock();
         definitions.index((name, before, after) -> {
             if (after != null && QuartzWeekdays.isAmbiguous(after.times().cron())) {
@@ -105,7 +105,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
                 names.add(name);
             }
         });
-        progress.index((name, before, after) -> {
+        progress.index((name, _, after) -> {
             if (after != null && after.running() != null && !after.paused()) {
                 occupied.add(name);
             } else {

@@ -66,7 +66,7 @@ public final class StoredScheduleClient implements StoredSchedules {
             "targets",
             Boolean.class,
             Targets.class,
-            (state, none) -> new Targets(state.countsByTarget()));
+            (state, _) -> new Targets(state.countsByTarget()));
 
     private final PartClient<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> client;
     private final WorkflowCatalog catalog;
@@ -132,8 +132,8 @@ public final class StoredScheduleClient implements StoredSchedules {
     public Optional<StoredScheduleStatus> findActive(String name) {
         ShardId shard = client.layout().locate(ShardId.DEFAULT_GROUP, SHARD_TYPE, name);
         return Optional.of(shard)
-                .filter(any -> client.node().isLeader(shard.name()))
-                .flatMap(any -> client.peek(shard, FIND, name))
+                .filter(_ -> client.node().isLeader(shard.name()))
+                .flatMap(_ -> client.peek(shard, FIND, name))
                 .filter(row -> !row.progress().paused() && catalog.workflow(row.target()) != null)
                 .map(StoredScheduleClient::status);
     }

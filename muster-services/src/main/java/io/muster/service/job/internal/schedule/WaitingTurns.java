@@ -19,8 +19,8 @@ final class WaitingTurns {
                 "turns",
                 Key.class,
                 ScheduleCommand.RequestTurn.class,
-                (key, row) -> 400L + 3L * row.key().length());
-        requests.index((key, before, after) -> {
+                (_, row) -> 400L + 3L * row.key().length());
+        requests.index((key, _, after) -> {
             if (after != null) {
                 order.add(key);
             } else {

@@ -116,7 +116,7 @@ public final class ReceiveCalls {
         public void write(Use field, Set<Value> values) {
             for (Value value : values) {
                 if (!(value instanceof Parameter)) {
-                    grown |= fields.computeIfAbsent(id(field), first -> new HashSet<>())
+                    grown |= fields.computeIfAbsent(id(field), _ -> new HashSet<>())
                             .add(value);
                 }
             }
@@ -147,7 +147,7 @@ public final class ReceiveCalls {
                 Classes.load(named.name(), type).ifPresent(loaded -> found.accept(text.text(), loaded));
             } else if (name instanceof Parameter || valueType instanceof Parameter) {
                 grown |= forwarders
-                        .computeIfAbsent(signature, first -> new HashSet<>())
+                        .computeIfAbsent(signature, _ -> new HashSet<>())
                         .add(new Receive(name, valueType));
             }
         }

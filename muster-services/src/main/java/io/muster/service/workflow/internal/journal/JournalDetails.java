@@ -38,7 +38,7 @@ final class JournalDetails {
         kept.annex().replaced().forEach(step -> steps.add(step(step, true)));
         SortedMap<Integer, Slot> journal = new TreeMap<>(data.copy().slots());
         data.checkpoints()
-                .forEach((slot, checkpoint) -> journal.computeIfAbsent(slot, running -> firstAttempt(checkpoint)));
+                .forEach((slot, checkpoint) -> journal.computeIfAbsent(slot, _ -> firstAttempt(checkpoint)));
         Extras.Compensations undoing = run.extras().compensations();
         journal.forEach((slot, row) -> steps.add(step(
                 new Attachments.ReplacedStep(

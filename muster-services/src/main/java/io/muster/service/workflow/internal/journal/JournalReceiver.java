@@ -112,7 +112,7 @@ record JournalReceiver(
         }
         StoredStart first = missing.getFirst().start;
         WorkflowType type = engine.catalog().workflow(first.type());
-        var unused = type == null ? null : type.checked();
+        var _ = type == null ? null : type.checked();
         // An external engine knows only the last start of a key, so each of its starts is recorded at once.
         for (int count = external == null || first.job() ? missing.size() : 1; ; count /= 2) {
             try {
@@ -140,7 +140,7 @@ record JournalReceiver(
         starter.checkQueues(starts.stream().map(Pending::start).toList());
         Map<ShardId, List<JournalCommand.Requested>> commands = new TreeMap<>();
         starts.forEach(each ->
-                commands.computeIfAbsent(each.shard, shard -> new ArrayList<>()).add(request(each, doubtful)));
+                commands.computeIfAbsent(each.shard, _ -> new ArrayList<>()).add(request(each, doubtful)));
         int shards = client.layout().count(ShardId.DEFAULT_GROUP);
         CompletableFuture<?> all = CompletableFuture.allOf(commands.entrySet().stream()
                 .map(each -> client.submit(
@@ -152,7 +152,7 @@ record JournalReceiver(
                 client.node().host(), all, client.options().timeout().plusMinutes(1))) {
             throw new NoQuorumException("a shard has not answered", Driver.IDLE, null);
         }
-        var unused = Waits.result(all.thenApply(done -> true));
+        var _ = Waits.result(all.thenApply(_ -> true));
     }
 
     /** Takes the bytes of an existing execution with an equal input. They differ once its class has gained a field. */
@@ -183,7 +183,7 @@ record JournalReceiver(
             refusal = "another build may have started it under another name";
         } else if (external != null && !stored.job()) {
             try {
-                var unused = external.start(stored, pending.key.key(), "write/" + pending.runId);
+                var _ = external.start(stored, pending.key.key(), "write/" + pending.runId);
                 return JournalCommand.Requested.at(pending.position, pending.runId, null, null);
             } catch (ServiceException e) {
                 if (e.retryable()) {

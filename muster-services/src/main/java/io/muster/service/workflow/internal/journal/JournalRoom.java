@@ -82,7 +82,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
     private Optional<String> exhaustedBudget(ShardId shard, Set<String> types, long bytes) {
         // Confirms a local refusal linearizably, because this replica may lack the caller's latest deletions.
         return exhaustedBudget(shard, Consistency.LOCAL, types, bytes)
-                .flatMap(stale -> exhaustedBudget(shard, Consistency.LINEARIZABLE, types, bytes));
+                .flatMap(_ -> exhaustedBudget(shard, Consistency.LINEARIZABLE, types, bytes));
     }
 
     private Optional<String> exhaustedBudget(ShardId shard, Consistency level, Set<String> types, long bytes) {

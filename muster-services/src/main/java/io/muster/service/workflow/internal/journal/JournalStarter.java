@@ -304,7 +304,7 @@ final class JournalStarter {
                                 + commandSize + ": pass less, or raise that limit",
                         null);
             }
-            ArrayDeque<Batch> ofShard = batches.computeIfAbsent(shard, first -> new ArrayDeque<>());
+            ArrayDeque<Batch> ofShard = batches.computeIfAbsent(shard, _ -> new ArrayDeque<>());
             if (ofShard.isEmpty()
                     || ofShard.getLast().starts.size() == BATCH_STARTS_MAX
                     || ofShard.getLast().bytes + size > limit) {

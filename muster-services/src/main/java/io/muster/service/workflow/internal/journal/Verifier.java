@@ -118,8 +118,8 @@ public final class Verifier {
         List<WorkflowMismatch> warnings = new ArrayList<>();
         replayAll(
                 List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED),
-                type -> true,
-                (found, copy) -> {
+                _ -> true,
+                (found, _) -> {
                     List<WorkflowMismatch> list = found.warning() ? warnings : all;
                     if (list.size() < WorkflowEngine.MISMATCHES_MAX) {
                         list.add(found);

@@ -163,12 +163,12 @@ public final class ActivityPermits {
         BurstThrottle.Permit admission = throttle.acquire(holder.activity());
         try {
             waitersByActivity.merge(holder.activity(), 1, Integer::sum);
-            var unused = take(holder.activity(), false);
+            var _ = take(holder.activity(), false);
         } catch (InterruptedException e) {
             admission.release();
             throw e;
         } finally {
-            waitersByActivity.computeIfPresent(holder.activity(), (name, count) -> count == 1 ? null : count - 1);
+            waitersByActivity.computeIfPresent(holder.activity(), (_, count) -> count == 1 ? null : count - 1);
         }
         admission.begin();
         Permit permit = new Permit(holder, admission);

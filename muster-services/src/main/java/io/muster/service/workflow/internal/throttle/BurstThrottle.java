@@ -96,14 +96,14 @@ public final class BurstThrottle {
 
     /** Returns a throttle that holds nothing back and looks at no thread. */
     public static BurstThrottle unlimited(Host host) {
-        return new BurstThrottle(host, Integer.MAX_VALUE, thread -> DatabaseUse.BLOCKED_ELSEWHERE, () -> {});
+        return new BurstThrottle(host, Integer.MAX_VALUE, _ -> DatabaseUse.BLOCKED_ELSEWHERE, () -> {});
     }
 
     /** Waits until an attempt of an activity may run on this thread. */
     public Permit acquire(String name) throws InterruptedException {
         Permit permit;
         synchronized (this) {
-            Activity activity = activities.computeIfAbsent(name, added -> new Activity());
+            Activity activity = activities.computeIfAbsent(name, _ -> new Activity());
             permit = new Permit(activity);
             activity.queue.add(permit);
             activity.admit();
@@ -114,7 +114,7 @@ public final class BurstThrottle {
         }
         try {
             while (!permit.turn.isDone()) {
-                var unused = Waits.done(host, permit.turn, Duration.ofMinutes(1));
+                var _ = Waits.done(host, permit.turn, Duration.ofMinutes(1));
             }
             return permit;
         } catch (InterruptedException e) {

@@ -28,7 +28,7 @@ public final class FairQueue<T> {
 
     /** Adds a waiter, unless it waits already. */
     public void add(String kind, T waiter) {
-        if (waiting.computeIfAbsent(kind, first -> new LinkedHashMap<>()).putIfAbsent(waiter, arrivals++) == null) {
+        if (waiting.computeIfAbsent(kind, _ -> new LinkedHashMap<>()).putIfAbsent(waiter, arrivals++) == null) {
             size++;
         }
     }

@@ -107,7 +107,7 @@ class JournalEngineTest extends WorkflowEngineContract {
     private static Script steps(String letters) {
         return (wf, work) -> {
             for (int letter : letters.chars().toArray()) {
-                var unused = letter == 'a' ? work.a("a") : letter == 'b' ? work.b("b") : wf.receive("go", String.class);
+                var _ = letter == 'a' ? work.a("a") : letter == 'b' ? work.b("b") : wf.receive("go", String.class);
             }
             return "done";
         };

@@ -86,7 +86,7 @@ class JsonArgumentsTest extends JournalFixture {
         workflows.start(Publish.class, "k", size);
         pass(Duration.ofSeconds(2));
         names = List.of(first, "a");
-        var unused = restartAll("k");
+        var _ = restartAll("k");
 
         var run = workflows.handle(Publish.class, "k");
         run.signal("go", "done");

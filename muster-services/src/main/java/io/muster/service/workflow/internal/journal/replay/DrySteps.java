@@ -25,7 +25,7 @@ public final class DrySteps extends ReplaySteps {
 
     /** Creates a replay, which {@link #replay} runs once. */
     public DrySteps(WorkflowType workflow, RunKey key, JournalTables.Copy journal) {
-        super(workflow, key, journal.execution(), time -> false);
+        super(workflow, key, journal.execution(), _ -> false);
         this.journal = journal;
     }
 

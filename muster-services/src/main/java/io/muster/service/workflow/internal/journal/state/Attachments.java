@@ -115,23 +115,23 @@ public final class Attachments {
 
     Attachments(PartTables tables) {
         former = new FormerSteps(tables);
-        annexes = tables.table("annexes", RunKey.class, Annex.class, (key, row) -> row.weight());
+        annexes = tables.table("annexes", RunKey.class, Annex.class, (_, row) -> row.weight());
         checkpoints = tables.table(
                 "checkpoints",
                 Slot.Key.class,
                 Checkpoint.class,
-                (key, row) -> 400L + row.value().size());
-        requests = tables.table("requests", RequestKey.class, Request.class, (key, row) -> row.weight());
-        sensitive = tables.table("sensitive", String.class, Boolean.class, (field, row) -> 0);
+                (_, row) -> 400L + row.value().size());
+        requests = tables.table("requests", RequestKey.class, Request.class, (_, row) -> row.weight());
+        sensitive = tables.table("sensitive", String.class, Boolean.class, (_, _) -> 0);
         requests.index((key, before, after) -> {
-            TreeMap<Long, String> ids = requestIds.computeIfAbsent(key.key(), same -> new TreeMap<>());
+            TreeMap<Long, String> ids = requestIds.computeIfAbsent(key.key(), _ -> new TreeMap<>());
             if (after != null) {
                 ids.put(after.number(), key.id());
             } else if (before != null && ids.remove(before.number()) != null && ids.isEmpty()) {
                 requestIds.remove(key.key());
             }
         });
-        checkpoints.index((key, before, after) -> {
+        checkpoints.index((key, _, after) -> {
             if (after != null) {
                 checkpointKeys.add(key);
             } else {
@@ -271,7 +271,7 @@ public final class Attachments {
 
     void addSensitive(List<String> fields) {
         fields.stream()
-                .takeWhile(field -> sensitive.size() < SENSITIVE_MAX)
+                .takeWhile(_ -> sensitive.size() < SENSITIVE_MAX)
                 .forEach(field -> sensitive.put(field, true));
     }
 

@@ -304,8 +304,8 @@ public final class ClosedRuns extends Rows {
                         : 0,
                 item,
                 row.listing() != null);
-        byState.computeIfAbsent(row.state(), state -> new TreeMap<>()).put(key, entry);
-        lanes.computeIfAbsent(entry.lane(), lane -> new TreeSet<>(ClosedEntry.BY_EXPIRY))
+        byState.computeIfAbsent(row.state(), _ -> new TreeMap<>()).put(key, entry);
+        lanes.computeIfAbsent(entry.lane(), _ -> new TreeSet<>(ClosedEntry.BY_EXPIRY))
                 .add(entry);
         count(entry, 1);
     }
@@ -330,7 +330,7 @@ public final class ClosedRuns extends Rows {
 
     private void leaveLane(ClosedEntry entry) {
         lanes.computeIfPresent(
-                entry.lane(), (lane, entries) -> entries.remove(entry) && entries.isEmpty() ? null : entries);
+                entry.lane(), (_, entries) -> entries.remove(entry) && entries.isEmpty() ? null : entries);
         count(entry, -1);
         if (entry.body() == null) {
             unfreed.add(entry.blob());
@@ -413,7 +413,7 @@ public final class ClosedRuns extends Rows {
 
     @Nullable
     ClosedEntry firstToExpire() {
-        return first(lane -> true, ClosedEntry.BY_EXPIRY);
+        return first(_ -> true, ClosedEntry.BY_EXPIRY);
     }
 
     @Override

@@ -67,7 +67,7 @@ final class ClosedSizes {
         journalBytes += sign * (entry.size() - slim);
         long second = entry.closed() / 1000;
         if (second >= firstYoungSecond) {
-            young.computeIfAbsent(second, none -> new Sum()).add(sign * freed, sign * slim);
+            young.computeIfAbsent(second, _ -> new Sum()).add(sign * freed, sign * slim);
             allYoung.add(sign * freed, sign * slim);
             firstYoungSecond = Math.max(firstYoungSecond, second - Eviction.RESULT_MILLIS / 1000 - 1);
             while (young.firstKey() < firstYoungSecond) {
@@ -77,7 +77,7 @@ final class ClosedSizes {
     }
 
     private static void count(Map<String, Sum> byType, ClosedEntry entry, long sign) {
-        Sum ofType = byType.computeIfAbsent(entry.key().type(), type -> new Sum());
+        Sum ofType = byType.computeIfAbsent(entry.key().type(), _ -> new Sum());
         ofType.add(sign * entry.indexBytes(), sign * entry.size());
         if (ofType.index == 0) {
             byType.remove(entry.key().type());

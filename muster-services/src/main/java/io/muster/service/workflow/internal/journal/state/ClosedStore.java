@@ -82,7 +82,7 @@ public final class ClosedStore {
     }
 
     void run(Consumer<BlobStore> operation) {
-        var unused = call(opened -> {
+        var _ = call(opened -> {
             operation.accept(opened);
             return true;
         });

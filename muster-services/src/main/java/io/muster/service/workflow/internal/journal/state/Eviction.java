@@ -163,7 +163,7 @@ final class Eviction implements FinishedWork {
     }
 
     private boolean evictOldest(Terms.Rank rank, long now) {
-        return evictOldest(rank, lane -> true, now);
+        return evictOldest(rank, _ -> true, now);
     }
 
     private boolean evictOldest(Terms.Rank rank, Predicate<ClosedEntry.Lane> wanted, long now) {

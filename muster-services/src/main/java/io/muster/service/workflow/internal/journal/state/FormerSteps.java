@@ -95,8 +95,8 @@ public final class FormerSteps {
     }
 
     FormerSteps(PartTables tables) {
-        table = tables.table("former", Key.class, Step.class, (key, row) -> row.weight());
-        table.index((key, before, after) -> {
+        table = tables.table("former", Key.class, Step.class, (_, row) -> row.weight());
+        table.index((key, _, after) -> {
             all.remove(key);
             awaited.remove(key);
             if (after != null) {

@@ -143,7 +143,7 @@ public final class JournalQueries {
 
     /** Returns true if dropping a journal would make room, and otherwise null. It takes no argument. */
     public static final ShardQuery<Boolean, Boolean> DROPPABLE =
-            of("droppable", Boolean.class, Boolean.class, (tables, none) -> tables.closed.droppable() ? true : null);
+            of("droppable", Boolean.class, Boolean.class, (tables, _) -> tables.closed.droppable() ? true : null);
 
     public static final ShardQuery<SignalTo, SignalRoom> SIGNAL_ROOM =
             of("signal-room", SignalTo.class, SignalRoom.class, (tables, signal) -> {
@@ -179,10 +179,10 @@ public final class JournalQueries {
             of("jobs", WorkflowSearch.class, JobRows.class, JournalQueries::jobs);
 
     public static final ShardQuery<Boolean, Counts> COUNTS =
-            of("counts", Boolean.class, Counts.class, (tables, none) -> new Counts(tables.search.counts()));
+            of("counts", Boolean.class, Counts.class, (tables, _) -> new Counts(tables.search.counts()));
 
     public static final ShardQuery<Boolean, Fields> SENSITIVE =
-            of("sensitive", Boolean.class, Fields.class, (tables, none) -> new Fields(tables.attachments.sensitive()));
+            of("sensitive", Boolean.class, Fields.class, (tables, _) -> new Fields(tables.attachments.sensitive()));
 
     public static final ShardQuery<RunKey, Data> DATA = of("data", RunKey.class, Data.class, JournalQueries::data);
 
@@ -228,7 +228,7 @@ public final class JournalQueries {
             "failure-counts",
             Boolean.class,
             Counts.class,
-            (tables, none) -> new Counts(tables.closed.failures.counts()));
+            (tables, _) -> new Counts(tables.closed.failures.counts()));
 
     /** Searches those executions. It works only on a local replica. */
     public static final ShardQuery<WorkflowSearch, Infos> FAILURES = of(
@@ -241,7 +241,7 @@ public final class JournalQueries {
 
     /** Returns the rows of the loss table. It takes no argument. Other nodes answer it since command level 6. */
     public static final ShardQuery<Boolean, Losses> LOSSES =
-            of("losses", Boolean.class, Losses.class, (tables, none) -> new Losses(tables.losses.all()));
+            of("losses", Boolean.class, Losses.class, (tables, _) -> new Losses(tables.losses.all()));
 
     /** Returns the serial for {@link #OUTCOME} that covers all enqueues so far. Since command level 6. */
     public static final ShardQuery<RunKey, Long> AWAITED =
@@ -271,7 +271,7 @@ public final class JournalQueries {
             "channels",
             Boolean.class,
             Channels.class,
-            (tables, none) -> new Channels(new TreeMap<>(tables.channels.rows())));
+            (tables, _) -> new Channels(new TreeMap<>(tables.channels.rows())));
 
     public static final List<ShardQuery<?, ?>> ALL = List.of(
             CHANNELS,

@@ -200,7 +200,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         edit.save();
         FollowUps.Row move = tables.followUps.takeMove(edit);
         if (move != null) {
-            var unused = start(move.startAfter(edit), null, context);
+            var _ = start(move.startAfter(edit), null, context);
         }
         return edit.droppedResult ? JournalReply.FULL : JournalReply.OK;
     }
@@ -256,7 +256,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                         .equals(context.shard()))
                 .findFirst()
                 .orElseThrow();
-        var unused = store(
+        var _ = store(
                 new JournalCommand.Start(key, start.spec(), start.inputHash(), null, start.launch()),
                 requested.runId(),
                 context);

@@ -153,17 +153,17 @@ public final class JournalTables {
         tables.add("receipts", receipts, receipts::weight);
         evictedUntil = tables.counter("evicted-until");
         executions = tables.table("executions", RunKey.class, Execution.class, (key, row) -> row.weight(key));
-        slots = tables.table("slots", Slot.Key.class, Slot.class, (key, row) -> row.weight() + row.detailWeight());
+        slots = tables.table("slots", Slot.Key.class, Slot.class, (_, row) -> row.weight() + row.detailWeight());
         signals = tables.table(
                 "signals",
                 SignalKey.class,
                 Signal.class,
-                (key, row) -> 400L + row.name().length() + row.value().size());
+                (_, row) -> 400L + row.name().length() + row.value().size());
         timers = tables.timers("timers", Slot.Key.class);
         timers.coarsen(RETENTION);
         serials = tables.counter("serials");
-        channels = tables.table("channels", String.class, Bytes.class, (channel, position) -> 0);
-        cuts = tables.table("cuts", String.class, Long.class, (type, time) -> 0);
+        channels = tables.table("channels", String.class, Bytes.class, (_, _) -> 0);
+        cuts = tables.table("cuts", String.class, Long.class, (_, _) -> 0);
         executions.index(this::indexExecution);
         slots.index((key, before, after) -> {
             if (after != null && after.phase() == Slot.Phase.DUE) {
@@ -177,8 +177,8 @@ public final class JournalTables {
                 failing.remove(key);
             }
         });
-        signals.index((key, before, after) -> {
-            TreeMap<Long, String> names = unread.computeIfAbsent(key.key(), same -> new TreeMap<>());
+        signals.index((key, _, after) -> {
+            TreeMap<Long, String> names = unread.computeIfAbsent(key.key(), _ -> new TreeMap<>());
             if (after != null) {
                 names.put(key.number(), after.name());
             } else if (names.remove(key.number()) != null && names.isEmpty()) {
@@ -199,7 +199,7 @@ public final class JournalTables {
         if (after != null) {
             bySerial.put(after.serial(), key);
             search.add(after.item(key), after.state());
-            byState.computeIfAbsent(after.state(), state -> new TreeSet<>()).add(key);
+            byState.computeIfAbsent(after.state(), _ -> new TreeSet<>()).add(key);
         }
     }
 

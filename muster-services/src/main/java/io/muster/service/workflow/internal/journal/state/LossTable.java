@@ -39,7 +39,7 @@ public final class LossTable {
                 "losses",
                 Key.class,
                 Row.class,
-                (key, row) -> 200L + key.run.key().length());
+                (key, _) -> 200L + key.run.key().length());
     }
 
     void add(RunKey run, Kind kind, long now) {

@@ -83,7 +83,7 @@ final class Receipts extends Rows {
     }
 
     private void add(String type, long[] row) {
-        byType.computeIfAbsent(type, none -> new ReceiptHeap()).add(row);
+        byType.computeIfAbsent(type, _ -> new ReceiptHeap()).add(row);
         size++;
         digest += digest(type, row);
     }
@@ -168,7 +168,7 @@ final class Receipts extends Rows {
         }
         PriorityQueue<Place> next = new PriorityQueue<>(Comparator.comparingLong(Place::time));
         byType.values().forEach(heap -> next.add(new Place(heap, 0)));
-        return IntStream.range(0, size).mapToObj(count -> {
+        return IntStream.range(0, size).mapToObj(_ -> {
             Place first = next.remove();
             for (int child = 2 * first.at + 1; child < Math.min(first.heap.size(), 2 * first.at + 3); child++) {
                 next.add(new Place(first.heap, child));

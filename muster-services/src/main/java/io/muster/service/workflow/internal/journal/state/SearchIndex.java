@@ -63,7 +63,7 @@ final class SearchIndex {
     }
 
     private void add(Bucket bucket, Item item) {
-        buckets.computeIfAbsent(bucket, empty -> new TreeSet<>()).add(item);
+        buckets.computeIfAbsent(bucket, _ -> new TreeSet<>()).add(item);
     }
 
     void remove(Item item, WorkflowState state) {
@@ -75,7 +75,7 @@ final class SearchIndex {
     }
 
     private void remove(Bucket bucket, Item item) {
-        buckets.computeIfPresent(bucket, (same, items) -> items.remove(item) && items.isEmpty() ? null : items);
+        buckets.computeIfPresent(bucket, (_, items) -> items.remove(item) && items.isEmpty() ? null : items);
     }
 
     private SortedMap<Bucket, NavigableSet<Item>> bucketsOf(String attribute) {

@@ -33,8 +33,8 @@ final class SharedCauses {
     private final Table<Long, Long> uses;
 
     SharedCauses(PartTables tables) {
-        texts = tables.table("causes", Long.class, Bytes.class, (hash, text) -> 200L + text.size());
-        uses = tables.table("cause-uses", Long.class, Long.class, (hash, count) -> 0);
+        texts = tables.table("causes", Long.class, Bytes.class, (_, text) -> 200L + text.size());
+        uses = tables.table("cause-uses", Long.class, Long.class, (_, _) -> 0);
     }
 
     /**
@@ -113,7 +113,7 @@ final class SharedCauses {
 
     /** Returns the original bytes of a body, whether or not it is packed. */
     byte[] unpack(Bytes body) {
-        return unpack(body, hash -> {});
+        return unpack(body, _ -> {});
     }
 
     private byte[] unpack(Bytes body, LongConsumer afterUse) {
@@ -137,7 +137,7 @@ final class SharedCauses {
 
     /** Removes the texts that only a removed body has used. */
     void release(Bytes body) {
-        var unused = unpack(body, hash -> {
+        var _ = unpack(body, hash -> {
             long left = uses.require(hash) - 1;
             if (left == 0) {
                 uses.remove(hash);

@@ -38,7 +38,7 @@ record Transition(RunEdit run) {
             case JournalCommand.Attempted attempt -> attempted(attempt);
             case JournalCommand.Schedule step -> schedule(step);
             case JournalCommand.Enqueue step -> run.tickets().enqueue(step);
-            case JournalCommand.LeaveQueues all -> run.tickets().releaseSteps();
+            case JournalCommand.LeaveQueues _ -> run.tickets().releaseSteps();
             case JournalCommand.StartChild child -> new RunChildren(run).start(child);
             case JournalCommand.Repeat step -> repeat(step);
             case JournalCommand.Wait wait -> waitFor(wait);
@@ -50,7 +50,7 @@ record Transition(RunEdit run) {
             case JournalCommand.CancelParked parked -> cancellation().cancelParked(parked.from());
             case JournalCommand.Heartbeat beat -> heartbeat(beat);
             case JournalCommand.Answer answer -> answer(answer.request(), answer.answer());
-            case JournalCommand.Unchanged nothing -> {}
+            case JournalCommand.Unchanged _ -> {}
             case JournalCommand.End end -> new RunEnding(run).end(end);
             case JournalCommand.Continue next -> new RunEnding(run).continueAsNew(next.spec());
         }

@@ -272,12 +272,12 @@ final class ActivityRun {
                 deactivate.run();
                 span.end(
                         switch (result) {
-                            case SqlSteps.Committed committed -> null;
+                            case SqlSteps.Committed _ -> null;
                             case SqlSteps.Failed failed ->
                                 Fault.of(failed.cause()).masking(secrets).text();
                             case SqlSteps.Stalled stalled -> stalled.reason();
                             case SqlSteps.Foreign foreign -> foreign.reason();
-                            case SqlSteps.Fenced fenced -> "another node has taken over";
+                            case SqlSteps.Fenced _ -> "another node has taken over";
                         });
             }
             return stalledAtPool(result);
@@ -337,7 +337,7 @@ final class ActivityRun {
     /** Looks up an SQL step that has committed before, and never reruns it, even if its database record is gone. */
     private SqlSteps.Result withoutRepeating(SqlSteps.Step sqlStep) {
         AtomicBoolean swept = new AtomicBoolean();
-        SqlSteps.Result result = worker.engine().sql().run(sqlStep, connection -> {
+        SqlSteps.Result result = worker.engine().sql().run(sqlStep, _ -> {
             swept.set(true);
             throw new IllegalStateException("the step has committed before");
         });

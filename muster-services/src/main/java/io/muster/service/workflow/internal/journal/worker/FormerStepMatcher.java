@@ -43,10 +43,10 @@ final class FormerStepMatcher {
     FormerStepMatcher(List<FormerSteps.Step> steps) {
         for (FormerSteps.Step step : steps) {
             Slot row = step.row();
-            byPlace.computeIfAbsent(new Place(row.kind(), row.name(), step.slot()), none -> new ArrayDeque<>())
+            byPlace.computeIfAbsent(new Place(row.kind(), row.name(), step.slot()), _ -> new ArrayDeque<>())
                     .addFirst(step);
             if (step.use() != FormerSteps.Use.NONE) {
-                byCall.computeIfAbsent(new Call(row.kind(), row.name(), row.inputHash()), none -> new ArrayDeque<>())
+                byCall.computeIfAbsent(new Call(row.kind(), row.name(), row.inputHash()), _ -> new ArrayDeque<>())
                         .addLast(step);
             }
         }

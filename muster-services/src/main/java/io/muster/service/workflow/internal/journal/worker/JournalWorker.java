@@ -159,7 +159,7 @@ public final class JournalWorker implements PartWorker {
                         bytes -> leader.start("muster-workflow", () -> leader.write(new JournalCommand.Allow(bytes))));
         leader.read(state -> state.tables().running((key, run) -> !awaitsCode(state.tables(), key, run)))
                 .forEach(this::offer);
-        var unused = leader.read(state -> unrunnable.reportIdle(state.tables()));
+        var _ = leader.read(state -> unrunnable.reportIdle(state.tables()));
         losses.update(leader.read(state -> state.tables().losses.all()));
         if (!leader.isPaused() && engine.sql().compare(leader.rewind())) {
             sweep();
