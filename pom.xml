@@ -109,7 +109,7 @@
     <checkstyle.version>14.6.0</checkstyle.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <palantir-java-format.version>2.83.0</palantir-java-format.version>
+    <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- Plugins: all pinned, so that a build does not change with the version of Maven. -->
     <archetype-plugin.version>3.4.1</archetype-plugin.version>

@@ -169,8 +169,9 @@ class BulkAndNoticesTest {
         try (MusterNode node = builder().group("default", new Failing()).start()) {
             assertEquals(
                     Outcome.UNKNOWN,
-                    assertThrows(MusterException.class, () -> node.group("default")
-                                    .write(1, TIMEOUT))
+                    assertThrows(
+                                    MusterException.class,
+                                    () -> node.group("default").write(1, TIMEOUT))
                             .outcome());
             assertTrue(node.status().failure().contains("store is down"), node.status()::failure);
         }

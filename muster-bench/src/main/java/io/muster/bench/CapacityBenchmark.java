@@ -249,8 +249,11 @@ public final class CapacityBenchmark {
     private void settle() throws InterruptedException {
         for (Services services : nodes) {
             MusterNode node = services.node();
-            Await.until(node.id() + " is ready", TIMEOUT, () -> node.groups().stream()
-                    .allMatch(group -> node.glance(group).ready()));
+            Await.until(
+                    node.id() + " is ready",
+                    TIMEOUT,
+                    () -> node.groups().stream()
+                            .allMatch(group -> node.glance(group).ready()));
         }
         Thread.sleep(SETTLE);
     }

@@ -79,8 +79,10 @@ final class DayReceipts implements Enumeration<InputStream> {
         long first = done;
         long[] hashes = new long[(int) Math.min(block, count - first)];
         done += hashes.length;
-        Arrays.setAll(hashes, i -> ByteBuffer.wrap(sha256.digest(key(first + i).getBytes(StandardCharsets.UTF_8)))
-                .getLong());
+        Arrays.setAll(
+                hashes,
+                i -> ByteBuffer.wrap(sha256.digest(key(first + i).getBytes(StandardCharsets.UTF_8)))
+                        .getLong());
         Arrays.sort(hashes);
         return new ByteArrayInputStream(Packer.pack(out -> {
             // The indexes of a block matter only to a switch of releases.

@@ -45,7 +45,8 @@ class CallOptionsTest {
     @Test
     void secondWriteUnderAKeyIsRefusedBeforeItIsSent() {
         IllegalStateException thrown = assertThrows(
-                IllegalStateException.class, () -> CallOptions.key("order-3").call(() -> {
+                IllegalStateException.class,
+                () -> CallOptions.key("order-3").call(() -> {
                     stock.receive("pair", 1);
                     return stock.receive("pair", 1);
                 }));

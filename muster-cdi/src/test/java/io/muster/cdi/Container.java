@@ -58,8 +58,9 @@ public final class Container implements AutoCloseable {
                 .build();
         ConfigProviderResolver.instance().registerConfig(config, loader);
         try {
-            WeldContainer weld =
-                    within(loader, () -> setUp.apply(new Weld(UUID.randomUUID().toString())
+            WeldContainer weld = within(
+                    loader,
+                    () -> setUp.apply(new Weld(UUID.randomUUID().toString())
                                     .disableDiscovery()
                                     .addExtension(new MusterExtension())
                                     .addBeanClasses(classes))

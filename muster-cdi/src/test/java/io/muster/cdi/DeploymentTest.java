@@ -190,8 +190,9 @@ class DeploymentTest {
 
     /** The lines of our list: a container may wrap definition errors into an exception of its own, as text. */
     private static List<String> rejected(Map<String, String> properties, Class<?>... classes) {
-        RuntimeException failure = assertThrows(RuntimeException.class, () -> Container.with(properties, classes)
-                .close());
+        RuntimeException failure = assertThrows(
+                RuntimeException.class,
+                () -> Container.with(properties, classes).close());
         assertTrue(failure.toString().contains("MUSTER-1000 "), failure::toString);
         return failure.toString()
                 .lines()

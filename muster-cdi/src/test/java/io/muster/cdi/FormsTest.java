@@ -190,8 +190,9 @@ class FormsTest {
 
     @Test
     void writeDuringTheStartIsRefusedInWords() {
-        RuntimeException failure = assertThrows(RuntimeException.class, () -> Container.of(TooEarly.class, Helper.class)
-                .close());
+        RuntimeException failure = assertThrows(
+                RuntimeException.class,
+                () -> Container.of(TooEarly.class, Helper.class).close());
         Throwable cause = failure;
         while (cause.getCause() != null && !(cause instanceof NotReadyException)) {
             cause = cause.getCause();

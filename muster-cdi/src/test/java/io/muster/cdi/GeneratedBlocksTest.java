@@ -272,15 +272,14 @@ class GeneratedBlocksTest {
             return stage;
         };
         try {
-            CompletionStage<Object> answer =
-                    switch (request.form()) {
-                        case BLOCKING, STAGE -> CallOptions.key(key).call(work::get);
-                        case UNI ->
-                            CallOptions.key(key)
-                                    .call(() -> Uni.createFrom().completionStage(work))
-                                    .subscribeAsCompletionStage();
-                        case INTERCEPTOR -> container.get(Front.class).handle(key, work);
-                    };
+            CompletionStage<Object> answer = switch (request.form()) {
+                case BLOCKING, STAGE -> CallOptions.key(key).call(work::get);
+                case UNI ->
+                    CallOptions.key(key)
+                            .call(() -> Uni.createFrom().completionStage(work))
+                            .subscribeAsCompletionStage();
+                case INTERCEPTOR -> container.get(Front.class).handle(key, work);
+            };
             answer.toCompletableFuture().get(Timeouts.scale(30), TimeUnit.SECONDS);
         } catch (ExecutionException | RuntimeException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();

@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class HandlerWrappersTest {
     /** What a wrapper answers itself, because only it has the backlog. */
-    private static final Set<String> OWN = Set.of(
-            "BacklogHandler.hasChangeStreams", "BacklogHandler.hasLargeBacklog", "BacklogHandler.fullBacklog");
+    private static final Set<String> OWN =
+            Set.of("BacklogHandler.hasChangeStreams", "BacklogHandler.hasLargeBacklog", "BacklogHandler.fullBacklog");
 
     private final Set<String> reached = new HashSet<>();
     private final HandlerTraits traits = new HandlerTraits(
@@ -77,15 +77,14 @@ class HandlerWrappersTest {
 
     private static List<Class<?>> wrappers() {
         return new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("io.muster")
-                .stream()
-                .filter(type -> type.isAssignableTo(CommandHandler.class) && !type.isEquivalentTo(ForwardingHandler.class))
-                .filter(type -> type.getConstructors().stream()
-                        .flatMap(constructor -> constructor.getRawParameterTypes().stream())
-                        .anyMatch(parameter -> parameter.isAssignableTo(CommandHandler.class)))
-                .<Class<?>>map(JavaClass::reflect)
-                .toList();
+                .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.muster").stream()
+                        .filter(type -> type.isAssignableTo(CommandHandler.class)
+                                && !type.isEquivalentTo(ForwardingHandler.class))
+                        .filter(type -> type.getConstructors().stream()
+                                .flatMap(constructor -> constructor.getRawParameterTypes().stream())
+                                .anyMatch(parameter -> parameter.isAssignableTo(CommandHandler.class)))
+                        .<Class<?>>map(JavaClass::reflect)
+                        .toList();
     }
 
     private List<String> lostBy(CommandHandler wrapper) throws ReflectiveOperationException {

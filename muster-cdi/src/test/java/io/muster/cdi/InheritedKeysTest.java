@@ -85,11 +85,12 @@ class InheritedKeysTest {
         }
 
         public Uni<Integer> warnedKeyOutside(String order) {
-            return CallOptions.key(order).call(() -> till.paidUni(order)
-                    .chain(() -> till.payUni(order))
-                    .onFailure()
-                    .retry()
-                    .atMost(3));
+            return CallOptions.key(order)
+                    .call(() -> till.paidUni(order)
+                            .chain(() -> till.payUni(order))
+                            .onFailure()
+                            .retry()
+                            .atMost(3));
         }
 
         public Uni<Integer> warnedRecovery(String order) {
@@ -156,8 +157,9 @@ class InheritedKeysTest {
             assertEquals(first, options.call(() -> till.pay("l", 1)));
         }
         assertEquals(2, till.paid("l"));
-        assertThrows(IdempotencyConflictException.class, () -> CallOptions.key("l")
-                .run(() -> INNER.run(() -> till.pay("l", 2))));
+        assertThrows(
+                IdempotencyConflictException.class,
+                () -> CallOptions.key("l").run(() -> INNER.run(() -> till.pay("l", 2))));
     }
 
     @Test
@@ -176,13 +178,14 @@ class InheritedKeysTest {
     void aRetryWithoutADelayKeepsTheKey() {
         assertPaysOnce("again", () -> {
             AtomicBoolean failed = new AtomicBoolean();
-            return await(CallOptions.key("again").call(() -> till.paidUni("again")
-                    .chain(() -> failed.getAndSet(true)
-                            ? till.payUni("again")
-                            : Uni.createFrom().<Integer>failure(new IllegalStateException("the first attempt")))
-                    .onFailure()
-                    .retry()
-                    .atMost(1)));
+            return await(CallOptions.key("again")
+                    .call(() -> till.paidUni("again")
+                            .chain(() -> failed.getAndSet(true)
+                                    ? till.payUni("again")
+                                    : Uni.createFrom().<Integer>failure(new IllegalStateException("the first attempt")))
+                            .onFailure()
+                            .retry()
+                            .atMost(1)));
         });
     }
 
@@ -201,11 +204,12 @@ class InheritedKeysTest {
     void theKeyFollowsAUniAfterTheWritesOfInnerBlocks() {
         assertPaysOnce(
                 "p",
-                () -> await(CallOptions.key("p").call(() -> CallOptions.key("p-fee")
-                        .call(() -> till.payUni("p-fee"))
-                        .chain(() -> CallOptions.withoutKey()
-                                .call(() -> till.paidUni("p").chain(() -> till.payUni("p-audit"))))
-                        .chain(() -> till.payUni("p")))));
+                () -> await(CallOptions.key("p")
+                        .call(() -> CallOptions.key("p-fee")
+                                .call(() -> till.payUni("p-fee"))
+                                .chain(() -> CallOptions.withoutKey()
+                                        .call(() -> till.paidUni("p").chain(() -> till.payUni("p-audit"))))
+                                .chain(() -> till.payUni("p")))));
         assertEquals(1, till.paid("p-fee"));
         assertEquals(3, till.paid("p-audit"));
     }
@@ -215,12 +219,13 @@ class InheritedKeysTest {
         AtomicBoolean first = new AtomicBoolean(true);
         AtomicReference<Uni<Integer>> work = new AtomicReference<>();
         AtomicReference<CompletableFuture<Integer>> second = new AtomicReference<>();
-        work.set(CallOptions.key("q").call(() -> Uni.createFrom().deferred(() -> {
-            if (first.getAndSet(false)) {
-                second.set(work.get().subscribeAsCompletionStage());
-            }
-            return till.payUni("q");
-        })));
+        work.set(CallOptions.key("q")
+                .call(() -> Uni.createFrom().deferred(() -> {
+                    if (first.getAndSet(false)) {
+                        second.set(work.get().subscribeAsCompletionStage());
+                    }
+                    return till.payUni("q");
+                })));
         assertEquals(1, await(work.get()));
         assertEquals(1, await(Uni.createFrom().completionStage(second.get())));
         assertEquals(1, till.paid("q"));
@@ -257,10 +262,11 @@ class InheritedKeysTest {
     void theKeyFollowsAStageAcrossOtherThreads() {
         assertPaysOnce("s", () -> {
             CompletableFuture<Integer> partner = new CompletableFuture<>();
-            CompletionStage<Integer> work = CallOptions.key("s").call(() -> till.paidStage("s")
-                    .thenCompose(paid -> partner)
-                    .thenApplyAsync(quote -> quote)
-                    .thenComposeAsync(quote -> till.payStage("s", quote), Thread::startVirtualThread));
+            CompletionStage<Integer> work = CallOptions.key("s")
+                    .call(() -> till.paidStage("s")
+                            .thenCompose(paid -> partner)
+                            .thenApplyAsync(quote -> quote)
+                            .thenComposeAsync(quote -> till.payStage("s", quote), Thread::startVirtualThread));
             partner.complete(1);
             return work.toCompletableFuture().join();
         });
@@ -272,8 +278,9 @@ class InheritedKeysTest {
             CallOptions.key("waits").run(() -> till.paid("waits"));
             assertEquals(List.of(), warnings.with("MUSTER-0119"));
             for (int i = 0; i < 2; i++) {
-                CallOptions.key("waits").run(() -> CompletableFuture.supplyAsync(() -> till.pay("waits", 1))
-                        .join());
+                CallOptions.key("waits")
+                        .run(() -> CompletableFuture.supplyAsync(() -> till.pay("waits", 1))
+                                .join());
             }
             assertEquals(1, warnings.with("MUSTER-0119 a block has not used").size());
         }
@@ -302,10 +309,12 @@ class InheritedKeysTest {
         assertPaysOnce(
                 "e",
                 () -> await(CallOptions.key("e").call(() -> till.paidUni("e").chain(() -> till.payUni("e")))));
-        assertPaysOnce("f", () -> CallOptions.key("f")
-                .call(() -> till.paidStage("f").thenCompose(n -> till.payStage("f", 1)))
-                .toCompletableFuture()
-                .join());
+        assertPaysOnce(
+                "f",
+                () -> CallOptions.key("f")
+                        .call(() -> till.paidStage("f").thenCompose(n -> till.payStage("f", 1)))
+                        .toCompletableFuture()
+                        .join());
     }
 
     @Test

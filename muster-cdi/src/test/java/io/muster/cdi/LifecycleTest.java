@@ -52,8 +52,9 @@ class LifecycleTest {
                         Object event) {
             REFUSED.add(assertThrows(RuntimeException.class, () -> stock.level("x")));
             // A refused retry says nothing about the outcome of the first attempt.
-            REFUSED.add(assertThrows(CommandTimeoutException.class, () -> CallOptions.retry(new CommandId(7, 1))
-                    .call(() -> stock.receive("x", 1))));
+            REFUSED.add(assertThrows(
+                    CommandTimeoutException.class,
+                    () -> CallOptions.retry(new CommandId(7, 1)).call(() -> stock.receive("x", 1))));
         }
     }
 

@@ -142,9 +142,9 @@ class ReadSessionsTest {
         String ahead = new SessionToken(token.cluster(), "default", token.index() + 1_000).text();
         requests.during(() -> {
             session.join(ahead);
-            SessionTokenException refused =
-                    assertThrows(SessionTokenException.class, () -> CallOptions.reading(Consistency.SESSION)
-                            .call(() -> stock.level("A")));
+            SessionTokenException refused = assertThrows(
+                    SessionTokenException.class,
+                    () -> CallOptions.reading(Consistency.SESSION).call(() -> stock.level("A")));
             assertTrue(refused.getMessage().contains("ahead of all"), refused.getMessage());
             int anew = CallOptions.reading(Consistency.SESSION).call(() -> stock.level("A"));
             assertEquals(5, anew, "the refused position is gone");

@@ -75,8 +75,9 @@ class RenamedMembersTest {
                 container.get(Original.class).post(new Original.Post("k" + i, 2));
             }
         }
-        RuntimeException refused = assertThrows(RuntimeException.class, () -> Container.with(config, Careless.class)
-                .close());
+        RuntimeException refused = assertThrows(
+                RuntimeException.class,
+                () -> Container.with(config, Careless.class).close());
         assertTrue(String.valueOf(refused.getMessage()).contains("add @Formerly(\""), refused::toString);
         try (Container container = Container.with(config, Renamed.class)) {
             assertEquals(100, container.get(Renamed.class).sum());

@@ -261,7 +261,8 @@ class RetryTest {
     void failedRetryKeepsTheIdOfTheFirstCall() {
         CommandTimeoutException first = unknown(5);
         MusterException second = assertThrows(
-                MusterException.class, () -> CallOptions.retry(first.commandId().orElseThrow())
+                MusterException.class,
+                () -> CallOptions.retry(first.commandId().orElseThrow())
                         .timeout(SOON)
                         .call(() -> slow.add(5)));
         assertEquals(first.commandId(), second.commandId());
@@ -358,7 +359,8 @@ class RetryTest {
     void aRefusedRepetitionSaysNothingOfTheCallBefore() {
         CommandTimeoutException first = unknown(5);
         MusterException second = assertThrows(
-                MusterException.class, () -> CallOptions.retry(first.commandId().orElseThrow())
+                MusterException.class,
+                () -> CallOptions.retry(first.commandId().orElseThrow())
                         .call(() -> slow.length("too large".repeat(1 << 20))));
         assertEquals(Outcome.UNKNOWN, second.outcome());
         GATE.release(10);
@@ -393,8 +395,9 @@ class RetryTest {
             caller.interrupt();
         });
         assertEquals(before + 13, slow.addWithRetries(13));
-        assertTrue(CAUGHT.get(0) instanceof CallInterruptedException, () -> CAUGHT.get(0)
-                .toString());
+        assertTrue(
+                CAUGHT.get(0) instanceof CallInterruptedException,
+                () -> CAUGHT.get(0).toString());
         assertEquals(before + 13, slow.total());
     }
 

@@ -136,8 +136,9 @@ class SeatsTest {
         sim.partition(leader);
         Duration before = sim.now();
         Seats seats = sim.bean(leader, Seats.class);
-        assertThrows(MusterException.class, () -> CallOptions.within(Duration.ofSeconds(3))
-                .call(() -> seats.sell("A1", "anna")));
+        assertThrows(
+                MusterException.class,
+                () -> CallOptions.within(Duration.ofSeconds(3)).call(() -> seats.sell("A1", "anna")));
         assertTrue(sim.now().minus(before).compareTo(Duration.ofSeconds(4)) < 0, sim.now()::toString);
         assertEquals(0, seats.sold());
     }

@@ -207,12 +207,14 @@ class SimulatedApplicationTest {
     void aBufferInAnInjectedBeanNeverPassesAVoidedWriteToTheHook() {
         try (Sim sim = Sim.open(3, 1, Delegating.class, Rows.class)) {
             sim.bean("n1", Delegating.class).add("good");
-            assertThrows(MusterException.class, () -> sim.bean("n1", Delegating.class)
-                    .add("bad"));
+            assertThrows(
+                    MusterException.class,
+                    () -> sim.bean("n1", Delegating.class).add("bad"));
             sim.advance(Duration.ofSeconds(10));
             assertEquals(List.of("good"), sim.bean("n1", Rows.class).stored());
-            MusterException halted = assertThrows(MusterException.class, () -> sim.bean("n1", Delegating.class)
-                    .add("next"));
+            MusterException halted = assertThrows(
+                    MusterException.class,
+                    () -> sim.bean("n1", Delegating.class).add("next"));
             assertTrue(halted.getMessage().contains("Rows.pending"), halted::getMessage);
             sim.crash("n1");
             sim.restart("n1");

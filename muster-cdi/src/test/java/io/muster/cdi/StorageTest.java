@@ -79,9 +79,9 @@ class StorageTest {
 
     @Test
     void twoStoragesAreOneTooMany() {
-        RuntimeException failure =
-                assertThrows(RuntimeException.class, () -> Container.of(Counter.class, Plain.class, Producer.class)
-                        .close());
+        RuntimeException failure = assertThrows(
+                RuntimeException.class,
+                () -> Container.of(Counter.class, Plain.class, Producer.class).close());
         assertTrue(failure.toString().contains("MUSTER-1512 io.muster.spi.Storage: several beans"), failure::toString);
     }
 }

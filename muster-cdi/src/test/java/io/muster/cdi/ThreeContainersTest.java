@@ -228,13 +228,15 @@ class ThreeContainersTest {
         Container last = leader();
         containers.stream().filter(one -> one != last).forEach(Container::close);
         Ledger ledger = last.get(Ledger.class);
-        MusterException thrown = assertThrows(MusterException.class, () -> CallOptions.within(Duration.ofSeconds(3))
-                .call(() -> ledger.add(1)));
+        MusterException thrown = assertThrows(
+                MusterException.class,
+                () -> CallOptions.within(Duration.ofSeconds(3)).call(() -> ledger.add(1)));
         if (thrown.outcome() == Outcome.DEFINITE) {
             assertInstanceOf(NoQuorumException.class, thrown);
         }
-        assertThrows(NoQuorumException.class, () -> CallOptions.within(Duration.ofSeconds(3))
-                .call(() -> ledger.add(1)));
+        assertThrows(
+                NoQuorumException.class,
+                () -> CallOptions.within(Duration.ofSeconds(3)).call(() -> ledger.add(1)));
         assertEquals(3, ledger.local());
         assertTrue(!last.get(Leadership.class).isLeader());
         containers.removeIf(one -> one != last);

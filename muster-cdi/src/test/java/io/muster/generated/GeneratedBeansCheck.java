@@ -232,9 +232,10 @@ abstract class GeneratedBeansCheck {
                 if (step.equals("snapshot")) {
                     sim.converge();
                     // The third node replays its whole log.
-                    Stream.of("n1", "n2").forEach(node -> sim.bean(node, Cluster.class)
-                            .administration()
-                            .snapshot("default", Duration.ofSeconds(20)));
+                    Stream.of("n1", "n2")
+                            .forEach(node -> sim.bean(node, Cluster.class)
+                                    .administration()
+                                    .snapshot("default", Duration.ofSeconds(20)));
                 } else if (step.equals("rewind")) {
                     rewind(sim);
                 } else if (step.equals("crash")) {

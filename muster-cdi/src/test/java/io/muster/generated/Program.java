@@ -166,13 +166,12 @@ record Program(long seed, Shape shape, Role role, Flow flow, Seeds seeds, Stored
                 : "public";
         Shape shape = new Shape(
                 pick(random, Hierarchy.values()), view, pick(random, Style.values()), visibility, random.nextBoolean());
-        Mistake mistake =
-                switch (random.nextInt(8)) {
-                    case 0 -> Mistake.LOCAL_VALUE;
-                    case 3 -> random.nextBoolean() ? Mistake.COLLABORATOR_IN_WRITE : Mistake.BACKGROUND_CHANGE;
-                    case 1, 2 -> pick(random, Mistake.values());
-                    default -> Mistake.NONE;
-                };
+        Mistake mistake = switch (random.nextInt(8)) {
+            case 0 -> Mistake.LOCAL_VALUE;
+            case 3 -> random.nextBoolean() ? Mistake.COLLABORATOR_IN_WRITE : Mistake.BACKGROUND_CHANGE;
+            case 1, 2 -> pick(random, Mistake.values());
+            default -> Mistake.NONE;
+        };
         return new Program(
                 seed,
                 shape,

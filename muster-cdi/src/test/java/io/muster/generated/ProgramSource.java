@@ -78,12 +78,11 @@ record ProgramSource(Program program, boolean redeclares) {
     /** Returns the text of each file, by the name of its public class. */
     Map<String, String> files() {
         boolean own = hierarchy() == Hierarchy.OWN;
-        String modifiers =
-                switch (hierarchy()) {
-                    case HIDDEN_BASE, HIDDEN_GENERIC_BASE -> "abstract";
-                    case HIDDEN_CONCRETE_BASE -> "";
-                    default -> "public abstract";
-                };
+        String modifiers = switch (hierarchy()) {
+            case HIDDEN_BASE, HIDDEN_GENERIC_BASE -> "abstract";
+            case HIDDEN_CONCRETE_BASE -> "";
+            default -> "public abstract";
+        };
         String base = modifiers + " class Base" + (isGeneric() ? "<K>" : "") + " {\n" + (own ? "" : members()) + "}\n";
         return Map.of(
                 "Caller",
@@ -139,16 +138,14 @@ record ProgramSource(Program program, boolean redeclares) {
     }
 
     private String api() {
-        String put =
-                switch (program.shape().view()) {
-                    case INTERFACE -> "Item put(String key, Item item);";
-                    case GENERIC_INTERFACE -> "T put(String key, T item);";
-                    case COVARIANT_INTERFACE -> "Object put(String key, Item item);";
-                    case DEFAULT_WRITE ->
-                        "T put(String key, T item);"
-                                + " $write default T store(String key, T item) { return put(key, item); }";
-                    default -> "";
-                };
+        String put = switch (program.shape().view()) {
+            case INTERFACE -> "Item put(String key, Item item);";
+            case GENERIC_INTERFACE -> "T put(String key, T item);";
+            case COVARIANT_INTERFACE -> "Object put(String key, Item item);";
+            case DEFAULT_WRITE ->
+                "T put(String key, T item);" + " $write default T store(String key, T item) { return put(key, item); }";
+            default -> "";
+        };
         return "public interface Api<T> {\n" + put + "\nvoid raise(String key);\n"
                 + when(has(Mistake.DEFAULT_CALLS_WRITE), "default void again(String key) { raise(key); }") + "}\n";
     }
@@ -230,30 +227,26 @@ record ProgramSource(Program program, boolean redeclares) {
 
     private String caller() {
         View view = program.shape().view();
-        String put =
-                switch (view) {
-                    case CLASS -> "bean.put";
-                    case BASE ->
-                        hierarchy() == Hierarchy.OWN
-                                ? "bean.put"
-                                : "((Base" + (isGeneric() ? "<String>" : "") + ") bean).put";
-                    case METHOD_REFERENCE -> "((BiFunction<String, Item, Item>) bean::put).apply";
-                    case DEFAULT_WRITE -> "api.store";
-                    default -> "api.put";
-                };
-        String next =
-                switch (program.mistake()) {
-                    case HELPER_CALLS_WRITE -> "bean.again(name);";
-                    case DEFAULT_CALLS_WRITE -> "api.again(name);";
-                    case CHANGED_RESULT -> "bean.find(name).raise();";
-                    case RETURNED_RESULT -> "Item found = bean.find(name); found.raise(); answer += found;";
-                    case READ_ARGUMENT -> "answer += item.id == null && item.tags.isEmpty();";
-                    case IDENTITY -> "bean.remove(bean.find(name));";
-                    default ->
-                        program.role() == Role.OBSERVER
-                                ? "if (events == null) bean.on(new Raised(name)); else events.fire(new Raised(name));"
-                                : "api.raise(name);";
-                };
+        String put = switch (view) {
+            case CLASS -> "bean.put";
+            case BASE ->
+                hierarchy() == Hierarchy.OWN ? "bean.put" : "((Base" + (isGeneric() ? "<String>" : "") + ") bean).put";
+            case METHOD_REFERENCE -> "((BiFunction<String, Item, Item>) bean::put).apply";
+            case DEFAULT_WRITE -> "api.store";
+            default -> "api.put";
+        };
+        String next = switch (program.mistake()) {
+            case HELPER_CALLS_WRITE -> "bean.again(name);";
+            case DEFAULT_CALLS_WRITE -> "api.again(name);";
+            case CHANGED_RESULT -> "bean.find(name).raise();";
+            case RETURNED_RESULT -> "Item found = bean.find(name); found.raise(); answer += found;";
+            case READ_ARGUMENT -> "answer += item.id == null && item.tags.isEmpty();";
+            case IDENTITY -> "bean.remove(bean.find(name));";
+            default ->
+                program.role() == Role.OBSERVER
+                        ? "if (events == null) bean.on(new Raised(name)); else events.fire(new Raised(name));"
+                        : "api.raise(name);";
+        };
         return """
             @ApplicationScoped public class Caller implements UnaryOperator<String> {
                 @Inject $Bean bean;

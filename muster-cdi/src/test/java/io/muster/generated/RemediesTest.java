@@ -194,8 +194,8 @@ class RemediesTest {
                         sim.leader();
                         sim.converge();
                     }
-                    answers.add(
-                            ((UnaryOperator<String>) sim.bean("n" + (1 + answers.size() % nodes), caller)).apply(name));
+                    answers.add(((UnaryOperator<String>) sim.bean("n" + (1 + answers.size() % nodes), caller))
+                            .apply(name));
                     sim.advance(Duration.ofSeconds(3));
                 }
             }

@@ -105,8 +105,11 @@ final class ShopCluster implements AutoCloseable {
                 .mapToLong(node -> sim.node(node).glance(GROUP).commitIndex())
                 .max()
                 .orElseThrow();
-        sim.runUntil("the last write", TIMEOUT, () -> nodes().stream()
-                .allMatch(node -> sim.node(node).glance(GROUP).appliedIndex() >= committed));
+        sim.runUntil(
+                "the last write",
+                TIMEOUT,
+                () -> nodes().stream()
+                        .allMatch(node -> sim.node(node).glance(GROUP).appliedIndex() >= committed));
         List<String> active =
                 nodes().stream().filter(node -> !isOnStandby(node)).toList();
         assertFalse(active.isEmpty(), "no node applies writes");

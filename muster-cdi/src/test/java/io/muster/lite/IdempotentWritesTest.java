@@ -199,8 +199,9 @@ class IdempotentWritesTest {
         @POST
         @IdempotentWrite
         public void reference(List<String> items) {
-            items.stream().findFirst().ifPresent(item -> CallOptions.optionalKey(null)
-                    .run(till::pay));
+            items.stream()
+                    .findFirst()
+                    .ifPresent(item -> CallOptions.optionalKey(null).run(till::pay));
         }
 
         @POST

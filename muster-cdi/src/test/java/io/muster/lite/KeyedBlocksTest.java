@@ -114,9 +114,10 @@ class KeyedBlocksTest {
         }
 
         public CompletionStage<Integer> partner(String key, HttpClient client, HttpRequest request) {
-            return CallOptions.key(key).call(() -> client.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                    .thenApply(HttpResponse::body)
-                    .thenCompose(body -> till.payLater()));
+            return CallOptions.key(key)
+                    .call(() -> client.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                            .thenApply(HttpResponse::body)
+                            .thenCompose(body -> till.payLater()));
         }
 
         public Uni<Integer> uni(String key, Executor executor) {

@@ -207,8 +207,9 @@ class ClusterVerbs extends OfflineVerbs {
                     String from,
             @Option(names = "--group", paramLabel = "GROUP", description = "By default the main group.") @Nullable
                     String group) {
-        output.change("all replicas have the state of " + from, () -> client().nodeOperations()
-                .adoptState(group, from));
+        output.change(
+                "all replicas have the state of " + from,
+                () -> client().nodeOperations().adoptState(group, from));
     }
 
     @Command(
@@ -223,8 +224,9 @@ class ClusterVerbs extends OfflineVerbs {
                     long index,
             @Option(names = "--group", paramLabel = "GROUP", description = "By default the main group.") @Nullable
                     String group) {
-        output.change("the write at index " + index + " is voided", () -> client().nodeOperations()
-                .voidWrite(group, index));
+        output.change(
+                "the write at index " + index + " is voided",
+                () -> client().nodeOperations().voidWrite(group, index));
     }
 
     @Command(name = "entries", description = "Prints entries of a running node's log, each as a line of JSON.")

@@ -68,12 +68,23 @@ final class HistoryVerb implements Runnable {
 
     @Override
     public void run() {
-        HistoryRoutes.PastWrites page = cli.output.during("searching", () -> cli.client()
-                .unwrap(OperationSender.class)
-                .value(
-                        HistoryRoutes.PastWrites.class,
-                        Operation.BEANS_HISTORY.with(
-                                name, beans.group, method, text, since, before, oldestFirst, from, limit, key)));
+        HistoryRoutes.PastWrites page = cli.output.during(
+                "searching",
+                () -> cli.client()
+                        .unwrap(OperationSender.class)
+                        .value(
+                                HistoryRoutes.PastWrites.class,
+                                Operation.BEANS_HISTORY.with(
+                                        name,
+                                        beans.group,
+                                        method,
+                                        text,
+                                        since,
+                                        before,
+                                        oldestFirst,
+                                        from,
+                                        limit,
+                                        key)));
         cli.output.either(
                 page,
                 () -> cli.output.table(

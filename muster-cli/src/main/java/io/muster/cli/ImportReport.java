@@ -34,8 +34,7 @@ final class ImportReport {
 
     void add(Map<?, ?> entry, LineOutcome outcome) {
         String source = InputLines.sourceOf(entry);
-        counts.computeIfAbsent(source, _ -> new EnumMap<>(LineOutcome.class))
-                .merge(outcome, 1L, Long::sum);
+        counts.computeIfAbsent(source, _ -> new EnumMap<>(LineOutcome.class)).merge(outcome, 1L, Long::sum);
         boolean element = entry.containsKey("positional");
         boolean byValue = entry.containsKey("occurrence");
         if (element && !byValue && outcome == LineOutcome.UNCHANGED) {

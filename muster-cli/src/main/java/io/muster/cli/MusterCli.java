@@ -140,16 +140,15 @@ public final class MusterCli extends ClusterVerbs {
     }
 
     private int fail(Exception failure) {
-        int code =
-                switch (failure) {
-                    case ManagementException e when e.outcome() == Outcome.UNKNOWN -> UNKNOWN;
-                    case ManagementException e when e.status() == 0 -> UNREACHABLE;
-                    case ManagementException e when e.status() == 401 || e.status() == 403 -> DENIED;
-                    case ManagementException e when e.status() == 400 -> USAGE;
-                    case BackupException e when e.reason() == BackupException.Reason.DAMAGED -> UNHEALTHY;
-                    case IllegalArgumentException _ -> USAGE;
-                    default -> FAILED;
-                };
+        int code = switch (failure) {
+            case ManagementException e when e.outcome() == Outcome.UNKNOWN -> UNKNOWN;
+            case ManagementException e when e.status() == 0 -> UNREACHABLE;
+            case ManagementException e when e.status() == 401 || e.status() == 403 -> DENIED;
+            case ManagementException e when e.status() == 400 -> USAGE;
+            case BackupException e when e.reason() == BackupException.Reason.DAMAGED -> UNHEALTHY;
+            case IllegalArgumentException _ -> USAGE;
+            default -> FAILED;
+        };
         // No token helps if a property has turned the feature off.
         boolean needsToken = code == DENIED && !describe(failure).contains("muster.management.allow-");
         String message =

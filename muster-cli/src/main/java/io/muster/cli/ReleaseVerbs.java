@@ -96,8 +96,9 @@ final class ReleaseVerbs implements Callable<Integer> {
                 ? releases().acceptFieldLoss()
                 : List.of();
         if (fields.isEmpty()) {
-            cli.output.change("the switch to that release may go on without the values or writes", () -> releases()
-                    .acceptLoss(group));
+            cli.output.change(
+                    "the switch to that release may go on without the values or writes",
+                    () -> releases().acceptLoss(group));
         } else {
             cli.output.either(fields, () -> cli.output.line("the services will discard " + String.join(", ", fields)));
         }

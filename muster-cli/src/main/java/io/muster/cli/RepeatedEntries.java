@@ -34,20 +34,22 @@ final class RepeatedEntries {
             return;
         }
         Map<String, Seen> first = new HashMap<>();
-        lines.forEach(_ -> {}, (_, body) -> ImportVerb.entriesOf(body).forEach((line, entry) -> {
-            // The position of a lost element only says where to insert it.
-            if (entry instanceof Map<?, ?> given
-                    && !given.containsKey("occurrence")
-                    && !multimaps.contains(String.valueOf(given.get("collection")))
-                    && repeated.contains(hash(identity(given)))) {
-                Seen own = new Seen(line, LostEntries.contentOf(given));
-                Seen earlier = first.putIfAbsent(identity(given), own);
-                if (earlier != null && earlier.content != own.content) {
-                    throw new IllegalArgumentException("line " + line + ": line " + earlier.line + " gives "
-                            + LostEntries.nameOf(given) + " another value. Remove one of them");
-                }
-            }
-        }));
+        lines.forEach(
+                _ -> {},
+                (_, body) -> ImportVerb.entriesOf(body).forEach((line, entry) -> {
+                    // The position of a lost element only says where to insert it.
+                    if (entry instanceof Map<?, ?> given
+                            && !given.containsKey("occurrence")
+                            && !multimaps.contains(String.valueOf(given.get("collection")))
+                            && repeated.contains(hash(identity(given)))) {
+                        Seen own = new Seen(line, LostEntries.contentOf(given));
+                        Seen earlier = first.putIfAbsent(identity(given), own);
+                        if (earlier != null && earlier.content != own.content) {
+                            throw new IllegalArgumentException("line " + line + ": line " + earlier.line + " gives "
+                                    + LostEntries.nameOf(given) + " another value. Remove one of them");
+                        }
+                    }
+                }));
     }
 
     private static String identity(Map<?, ?> entry) {

@@ -165,8 +165,11 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
         if (target.name == null) {
             refuseEarlyFilter();
         }
-        target.apply(cli, WorkflowSearch.Action.CANCEL, "the cancellation is requested", (name, key) -> cli.client()
-                .cancelWorkflow(name, key));
+        target.apply(
+                cli,
+                WorkflowSearch.Action.CANCEL,
+                "the cancellation is requested",
+                (name, key) -> cli.client().cancelWorkflow(name, key));
     }
 
     @Command(name = "delete", description = "Deletes closed executions, so that their keys are free.")
@@ -174,8 +177,11 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
         if (target.name == null) {
             refuseEarlyFilter();
         }
-        target.apply(cli, null, "the execution is deleted", (name, key) -> operations()
-                .delete(name, key));
+        target.apply(
+                cli,
+                null,
+                "the execution is deleted",
+                (name, key) -> operations().delete(name, key));
     }
 
     @Command(name = "terminate", description = "Ends executions without compensations.")
@@ -189,7 +195,10 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
         if (!reason.isEmpty()) {
             target.requireOne("--reason");
         }
-        target.apply(cli, WorkflowSearch.Action.TERMINATE, "the execution is terminated", (name, key) -> cli.client()
-                .terminateWorkflow(name, key, reason));
+        target.apply(
+                cli,
+                WorkflowSearch.Action.TERMINATE,
+                "the execution is terminated",
+                (name, key) -> cli.client().terminateWorkflow(name, key, reason));
     }
 }

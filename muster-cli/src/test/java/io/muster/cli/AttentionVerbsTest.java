@@ -124,8 +124,9 @@ class AttentionVerbsTest {
             }
             // Alerts are posted in order, so this one shows that none is under way.
             ids.forEach(id -> cluster.on(id).node().administration().publishEvent("last-" + id, Map.of()));
-            until("the last alerts", () -> ids.stream()
-                    .allMatch(id -> posts.toString().contains("last-" + id)));
+            until(
+                    "the last alerts",
+                    () -> ids.stream().allMatch(id -> posts.toString().contains("last-" + id)));
             assertEquals(
                     List.of(),
                     posts.stream()

@@ -68,7 +68,8 @@ class ExecutionPageTest {
         browser.awaitText("#workflow-counts", "3 failed");
         browser.type("#workflow-attributes", "customer=42");
         TestCluster.until(
-                "one order is left", () -> browser.run("return document.querySelectorAll('#executions .link').length")
+                "one order is left",
+                () -> browser.run("return document.querySelectorAll('#executions .link').length")
                         .equals(1L));
         browser.click("#executions .link", "order-1042");
         browser.awaitText(".cause", "java.net.ConnectException: Connection refused");

@@ -100,8 +100,7 @@ class OldExportsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"465c704d",
-"34d9aed3"})
+    @ValueSource(strings = {"465c704d", "34d9aed3"})
     void theExportsOfPartsAreImported(String release, @TempDir Path directory) {
         Path files = FILES.resolve(release);
         try (TestCluster cluster = new TestCluster(directory, "n1")) {
@@ -141,8 +140,7 @@ class OldExportsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"d479194e", "465c704d",
-"34d9aed3"})
+    @ValueSource(strings = {"d479194e", "465c704d", "34d9aed3"})
     void anExportIsPutBackWholeAndExportedAlike(String release, @TempDir Path directory) throws IOException {
         Path file = FILES.resolve(release + ".jsonl");
         try (TestCluster cluster = new TestCluster(directory, "n1")) {

@@ -45,8 +45,10 @@ class OperationsVerbsTest {
             cluster.muster(MusterCli.USAGE, "entries", "--limit", "0");
             assertTrue(cluster.muster("compact").contains("the log of default begins at"));
             assertEquals("", cluster.muster("entries"));
-            TestCluster.until("the event", () -> cluster.muster("events", "--type", "DiskLow,SnapshotTaken")
-                    .matches("(.* SnapshotTaken .*\\R)+"));
+            TestCluster.until(
+                    "the event",
+                    () -> cluster.muster("events", "--type", "DiskLow,SnapshotTaken")
+                            .matches("(.* SnapshotTaken .*\\R)+"));
             cluster.stop("n1");
             try (Stream<Path> files = Files.list(cluster.data("n1").resolve("snap"))) {
                 assertEquals(2, Files.readAllBytes(files.findFirst().orElseThrow())[13], "the file's format");

@@ -173,8 +173,10 @@ class ProblemsPageTest {
     private void goes(ProblemKind kind) {
         browser.click("nav a", "Overview");
         browser.awaitText("#problems", "Problems");
-        until(kind + " goes", () -> browser.run("return document.querySelectorAll(arguments[0]).length", row(kind))
-                .equals(0L));
+        until(
+                kind + " goes",
+                () -> browser.run("return document.querySelectorAll(arguments[0]).length", row(kind))
+                        .equals(0L));
         repaired.add(kind);
     }
 
@@ -290,8 +292,10 @@ class ProblemsPageTest {
         assertEquals(
                 List.of("o-2"),
                 shops.values().stream().flatMap(shop -> shop.charges.stream()).toList());
-        until("four remain", () -> browser.run("return document.querySelectorAll('#executions tbody tr').length")
-                .equals(4L));
+        until(
+                "four remain",
+                () -> browser.run("return document.querySelectorAll('#executions tbody tr').length")
+                        .equals(4L));
         applyToPage("#execution-selection", 4, "Retry", "problems-selection");
         goes(ProblemKind.FAILED_WORK);
 
@@ -375,13 +379,15 @@ class ProblemsPageTest {
         deploy("n3");
         goes(ProblemKind.NODE_ABSENT);
         IDS.forEach(this::registerRare);
-        until("it ends", () -> cluster.on("n1")
-                .services
-                .workflows()
-                .execution("rare", "r-1")
-                .describe()
-                .state()
-                .closed());
+        until(
+                "it ends",
+                () -> cluster.on("n1")
+                        .services
+                        .workflows()
+                        .execution("rare", "r-1")
+                        .describe()
+                        .state()
+                        .closed());
         goes(ProblemKind.STRANDED_WORK);
         cluster.awaitReady();
         budget();

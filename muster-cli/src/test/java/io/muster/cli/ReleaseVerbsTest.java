@@ -155,8 +155,9 @@ class ReleaseVerbsTest {
             List<String> progress = new CopyOnWriteArrayList<>();
             CompletableFuture<List<String>> rollback =
                     CompletableFuture.supplyAsync(() -> roll(cluster, Builds.Plain::new, progress));
-            until("the restart reports the trial", () -> progress.stream()
-                    .anyMatch(line -> line.contains("MUSTER-0611")));
+            until(
+                    "the restart reports the trial",
+                    () -> progress.stream().anyMatch(line -> line.contains("MUSTER-0611")));
             IDS.forEach(id -> awaitWarning(cluster, id, "MUSTER-0611"));
             String shown =
                     cluster.muster(MusterCli.UNHEALTHY, "release", "status").out();

@@ -159,8 +159,10 @@ class RoleMarkerTest {
             throw new IllegalStateException(MARKER);
         });
         for (String kind : List.of("failed-work", "parked-work", "entity-dead-letters")) {
-            TestCluster.until(kind, () -> call(Operation.PROBLEMS.declaration(), "", "muster-admin")
-                    .contains(kind));
+            TestCluster.until(
+                    kind,
+                    () -> call(Operation.PROBLEMS.declaration(), "", "muster-admin")
+                            .contains(kind));
         }
         TestCluster.until(
                 "a run fails", () -> !services.schedules().records("failing").isEmpty());

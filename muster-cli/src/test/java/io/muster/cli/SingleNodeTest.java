@@ -243,10 +243,12 @@ class SingleNodeTest {
         Workflows workflows = services.workflows();
         TestNode.BUGGY.add("c");
         Stream.of("a/1 +&", "b", "c").forEach(key -> workflows.start(TestNode.Order.class, key, "tea"));
-        until("c is parked", () -> cluster.muster("workflows", "--state", "parked")
-                .contains("a bug"));
-        until("a step", () -> cluster.muster("workflows", "show", "order", "a/1 +&")
-                .contains("Stock.reserve"));
+        until(
+                "c is parked",
+                () -> cluster.muster("workflows", "--state", "parked").contains("a bug"));
+        until(
+                "a step",
+                () -> cluster.muster("workflows", "show", "order", "a/1 +&").contains("Stock.reserve"));
         assertTrue(cluster.muster(0, "workflows", "--limit", "2").err().contains("--after="));
         TestNode.BUGGY.clear();
         cluster.muster("workflows", "cancel", "order", "a/1 +&");

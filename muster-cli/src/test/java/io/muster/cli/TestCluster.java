@@ -114,10 +114,16 @@ final class TestCluster implements AutoCloseable {
     }
 
     void awaitReady() {
-        until("all are ready", () -> nodes.values().stream().map(TestNode::node).allMatch(node -> node.groups().stream()
-                .allMatch(group -> node.glance(group).ready())));
-        until("all have verified their workflows", () -> nodes.values().stream()
-                .allMatch(node -> node.services.workflows().unready().isEmpty()));
+        until(
+                "all are ready",
+                () -> nodes.values().stream()
+                        .map(TestNode::node)
+                        .allMatch(node -> node.groups().stream()
+                                .allMatch(group -> node.glance(group).ready())));
+        until(
+                "all have verified their workflows",
+                () -> nodes.values().stream()
+                        .allMatch(node -> node.services.workflows().unready().isEmpty()));
     }
 
     static void until(String what, BooleanSupplier condition) {

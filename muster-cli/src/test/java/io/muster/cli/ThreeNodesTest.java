@@ -54,8 +54,9 @@ class ThreeNodesTest {
                     List.of(
                             first.glance("default").leaderId(),
                             first.glance("muster-locks").leaderId()));
-            until("a follower shows the lag", () -> client.members(null).stream()
-                    .allMatch(member -> member.lag() == 0));
+            until(
+                    "a follower shows the lag",
+                    () -> client.members(null).stream().allMatch(member -> member.lag() == 0));
             cluster.on("n3").add("tea", 1);
             until(
                     "the load of all",

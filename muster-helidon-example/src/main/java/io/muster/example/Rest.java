@@ -64,17 +64,16 @@ final class Rest {
 
     /** Runs a read at the requested consistency level. A bounded read may be up to one second stale. */
     static <T> T read(@Nullable String consistency, Supplier<T> read) {
-        CallOptions options =
-                switch (consistency == null ? "linearizable" : consistency.toLowerCase(Locale.ROOT)) {
-                    case "linearizable" -> CallOptions.reading(Consistency.LINEARIZABLE);
-                    case "lease" -> CallOptions.reading(Consistency.LEASE);
-                    case "session" -> CallOptions.reading(Consistency.SESSION);
-                    case "bounded" -> CallOptions.readingWithin(Duration.ofSeconds(1));
-                    case "local" -> CallOptions.reading(Consistency.LOCAL);
-                    default ->
-                        throw bad("consistency=" + consistency
-                                + " is not a consistency level: use linearizable, lease, session, bounded or local");
-                };
+        CallOptions options = switch (consistency == null ? "linearizable" : consistency.toLowerCase(Locale.ROOT)) {
+            case "linearizable" -> CallOptions.reading(Consistency.LINEARIZABLE);
+            case "lease" -> CallOptions.reading(Consistency.LEASE);
+            case "session" -> CallOptions.reading(Consistency.SESSION);
+            case "bounded" -> CallOptions.readingWithin(Duration.ofSeconds(1));
+            case "local" -> CallOptions.reading(Consistency.LOCAL);
+            default ->
+                throw bad("consistency=" + consistency
+                        + " is not a consistency level: use linearizable, lease, session, bounded or local");
+        };
         return options.call(read::get);
     }
 

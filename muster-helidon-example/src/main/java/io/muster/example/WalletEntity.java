@@ -42,8 +42,8 @@ public class WalletEntity implements Wallet {
         }
         List<String> refs = new ArrayList<>(state.refs());
         refs.add(ref);
-        self.save(
-                new State(balance, state.count() + 1, refs.subList(Math.max(0, refs.size() - REFS_KEPT), refs.size())));
+        self.save(new State(
+                balance, state.count() + 1, refs.subList(Math.max(0, refs.size() - REFS_KEPT), refs.size())));
         return balance;
     }
 

@@ -71,8 +71,13 @@ class ClusterIT {
         assertFalse(session.get().isEmpty());
         for (String level : List.of("linearizable", "lease", "bounded")) {
             for (NodeProcess node : nodes) {
-                Await.until("a young state", Timeouts.seconds(10), () -> "v300"
-                        .equals(node.http().get("/kv/mine?consistency=" + level).field("value")));
+                Await.until(
+                        "a young state",
+                        Timeouts.seconds(10),
+                        () -> "v300"
+                                .equals(node.http()
+                                        .get("/kv/mine?consistency=" + level)
+                                        .field("value")));
             }
         }
         NodeClient odd = nodes.getFirst().http().in(new AtomicReference<>("garbage"));

@@ -71,8 +71,10 @@ class DeploymentIT {
             cluster.nodes().forEach(node -> assertFalse(node.printed().contains("opened at index"), node.id()));
             rollOut("Muster upgraded", BankBuilds.WITHOUT_KEY, () -> {}, () -> {});
             cluster.nodes()
-                    .forEach(node -> Await.until("the first release opens", TIMEOUT, () -> node.printed()
-                            .contains("opened at index")));
+                    .forEach(node -> Await.until(
+                            "the first release opens",
+                            TIMEOUT,
+                            () -> node.printed().contains("opened at index")));
             changeRule();
         });
     }
@@ -222,8 +224,10 @@ class DeploymentIT {
 
     private void tryRollbackAcrossTheMigration(NodeProcess node) throws IOException {
         restart(node, jar(BankBuilds.DELETED_WRITE));
-        Await.until("the trial fails", TIMEOUT, () -> node.firstLine("Cards.byAccount")
-                .isPresent());
+        Await.until(
+                "the trial fails",
+                TIMEOUT,
+                () -> node.firstLine("Cards.byAccount").isPresent());
         assertFalse(node.ready());
         restart(node, jar(BankBuilds.MIGRATION));
         admit(node);

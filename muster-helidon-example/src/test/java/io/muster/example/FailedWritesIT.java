@@ -145,8 +145,10 @@ class FailedWritesIT {
         command.addAll(List.of("--url", "http://127.0.0.1:" + first.httpPort(), "--token", TOKEN));
         Commands.require(directory, directory.resolve("void.log"), command);
         for (NodeProcess node : cluster.nodes()) {
-            Await.until(node + " asks for a restart", TIMEOUT, () -> node.firstLine("it ignores interrupts")
-                    .isPresent());
+            Await.until(
+                    node + " asks for a restart",
+                    TIMEOUT,
+                    () -> node.firstLine("it ignores interrupts").isPresent());
             assertEquals(503, node.http().get("/health/live").code());
         }
         cluster.nodes().forEach(NodeProcess::kill);
@@ -154,9 +156,10 @@ class FailedWritesIT {
     }
 
     private static void awaitCommand(NodeProcess node) {
-        Await.until("the status names the command", TIMEOUT, () -> COMMAND.matcher(
-                        node.status().body())
-                .find());
+        Await.until(
+                "the status names the command",
+                TIMEOUT,
+                () -> COMMAND.matcher(node.status().body()).find());
     }
 
     private void checkState() {

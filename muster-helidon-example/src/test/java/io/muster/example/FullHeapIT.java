@@ -123,9 +123,10 @@ class FullHeapIT {
         cluster.awaitReady();
 
         delete(first, 10, count / 4);
-        Await.until("writes resume", TIMEOUT, () -> first.http()
-                .put("/kv/again", VALUE)
-                .ok());
+        Await.until(
+                "writes resume",
+                TIMEOUT,
+                () -> first.http().put("/kv/again", VALUE).ok());
         cluster.awaitEqualDigests();
         cluster.nodes().forEach(node -> assertFalse(node.printed().contains("OutOfMemoryError"), node.id()));
     }

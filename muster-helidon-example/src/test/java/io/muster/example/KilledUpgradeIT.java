@@ -120,8 +120,10 @@ class KilledUpgradeIT {
                     .map(load -> CompletableFuture.runAsync(() -> repeat(load, cluster), threads))
                     .toList();
             try {
-                Await.until("each caller has 100 answers", TIMEOUT, () -> loads.stream()
-                        .allMatch(load -> load.acknowledged.get() >= 100));
+                Await.until(
+                        "each caller has 100 answers",
+                        TIMEOUT,
+                        () -> loads.stream().allMatch(load -> load.acknowledged.get() >= 100));
                 cluster.nodes().forEach(NodeProcess::kill);
             } finally {
                 loading = false;

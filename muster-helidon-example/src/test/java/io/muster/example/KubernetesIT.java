@@ -277,9 +277,11 @@ class KubernetesIT {
     void aPodReturnsAfterItsVolumeIsDeleted() {
         Pod before = pod(1);
         plane.kubectl("delete", "--wait=false", "persistentvolumeclaim/data-stock-1", "pod/stock-1");
-        await("a new pod", () -> kubelet.pod("stock-1")
-                .filter(pod -> !pod.equals(before) && pod.isReady())
-                .isPresent());
+        await(
+                "a new pod",
+                () -> kubelet.pod("stock-1")
+                        .filter(pod -> !pod.equals(before) && pod.isReady())
+                        .isPresent());
         awaitMembers(3);
         awaitTolerance(1);
         assertServes(1);
@@ -362,9 +364,11 @@ class KubernetesIT {
         // The two pods find the volumes of an earlier test, if that has run.
         scale(MEMBERS, 5);
         awaitMembers(5);
-        await("a shard with its majority on the new pods", () -> groups().stream()
-                .map(KubernetesIT::voters)
-                .anyMatch(voters -> voters.size() == 3 && voters.containsAll(List.of("stock-3", "stock-4"))));
+        await(
+                "a shard with its majority on the new pods",
+                () -> groups().stream()
+                        .map(KubernetesIT::voters)
+                        .anyMatch(voters -> voters.size() == 3 && voters.containsAll(List.of("stock-3", "stock-4"))));
         shrink();
         assertServes(CHANGED_STEP);
         broken = false;

@@ -56,9 +56,12 @@ class LocksAndSchedulesIT {
                 cluster.awaitReady();
                 long healed = System.currentTimeMillis();
                 for (String name : List.of("pulse", "all", "latest")) {
-                    Await.until(name + " goes on", TIMEOUT, () -> sink.of(name).stream()
-                            .anyMatch(effect -> effect.status() == 200
-                                    && (name.equals("pulse") ? effect.millis() : effect.value()) > healed));
+                    Await.until(
+                            name + " goes on",
+                            TIMEOUT,
+                            () -> sink.of(name).stream()
+                                    .anyMatch(effect -> effect.status() == 200
+                                            && (name.equals("pulse") ? effect.millis() : effect.value()) > healed));
                 }
                 records(cluster, "latest").forEach(record -> latest.put(number(record, "from"), record));
             }

@@ -60,16 +60,19 @@ class RecoveryIT {
                     .orElseThrow();
             for (int first = 0; first < DOCUMENTS; first += 100) {
                 String path = "/archive/fill?number=100&bytes=" + DOCUMENT_BYTES + "&first=" + first;
-                Await.until("the documents are stored", TIMEOUT, () -> leader.http()
-                        .post(path, TEXT, "", "")
-                        .ok());
+                Await.until(
+                        "the documents are stored",
+                        TIMEOUT,
+                        () -> leader.http().post(path, TEXT, "", "").ok());
             }
             target = leader;
             load(threads, (node, count) -> node.http().post("/archive/count", TEXT, "", "c" + count));
             long began = System.nanoTime();
             assertTrue(wrong.http().post("/archive/miscount", TEXT, "", "").ok());
-            await("the repair", () -> wrong.firstLine("has reinstalled the state of the majority")
-                    .isPresent());
+            await(
+                    "the repair",
+                    () -> wrong.firstLine("has reinstalled the state of the majority")
+                            .isPresent());
             System.out.printf("repaired after %d s%n", (System.nanoTime() - began) / 1_000_000_000);
             finish("/archive", () -> answered + " " + (long) DOCUMENTS * DOCUMENT_BYTES);
         });

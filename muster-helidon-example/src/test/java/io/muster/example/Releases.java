@@ -8,8 +8,8 @@ final class Releases {
     static final String PREVIOUS = "34d9aed3";
 
     /** All releases, the newest first. This build opens the data of each. */
-    static final List<String> ALL =
-            List.of(PREVIOUS, "465c704d", "d479194e", "6b11f25f", "775dac3b", "4539715e", "674c547d", "f885d297", "2c77144");
+    static final List<String> ALL = List.of(
+            PREVIOUS, "465c704d", "d479194e", "6b11f25f", "775dac3b", "4539715e", "674c547d", "f885d297", "2c77144");
 
     private Releases() {}
 

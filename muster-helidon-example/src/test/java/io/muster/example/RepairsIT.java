@@ -50,11 +50,14 @@ class RepairsIT {
                     "the job fails",
                     TIMEOUT,
                     () -> operator.workflow(INVOICE, "i1").state() == WorkflowState.FAILED);
-            Await.until("the metric", TIMEOUT, () -> node.http()
-                    .get("/metrics")
-                    .body()
-                    .lines()
-                    .anyMatch(line -> line.matches("muster_problems\\{.*kind=\"failed-work\".*} 1(\\.0)?")));
+            Await.until(
+                    "the metric",
+                    TIMEOUT,
+                    () -> node.http()
+                            .get("/metrics")
+                            .body()
+                            .lines()
+                            .anyMatch(line -> line.matches("muster_problems\\{.*kind=\"failed-work\".*} 1(\\.0)?")));
 
             assertEquals(
                     200,
@@ -87,9 +90,10 @@ class RepairsIT {
 
             assertEquals(202, node.http().put("/orders/c2", "{\"cents\":1}").code());
             assertEquals("true", node.http().put("/checkouts/c2", body).field("created"));
-            Await.until("a dead letter", TIMEOUT, () -> !operator.outboxOperations()
-                    .deadLetters("")
-                    .isEmpty());
+            Await.until(
+                    "a dead letter",
+                    TIMEOUT,
+                    () -> !operator.outboxOperations().deadLetters("").isEmpty());
             OutboxDeadLetter letter =
                     operator.outboxOperations().deadLetters("").getFirst();
             assertTrue(letter.target().equals("order/c2") && letter.waiting() == 1, letter::toString);

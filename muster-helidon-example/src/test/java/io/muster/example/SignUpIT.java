@@ -94,11 +94,14 @@ class SignUpIT {
             if (member >= MEMBERS) {
                 return true;
             }
-            Await.until("a sign-up", TIMEOUT, () -> cluster.nodes()
-                    .get(calls.incrementAndGet() % 3)
-                    .http()
-                    .put("/members/m" + member, "")
-                    .ok());
+            Await.until(
+                    "a sign-up",
+                    TIMEOUT,
+                    () -> cluster.nodes()
+                            .get(calls.incrementAndGet() % 3)
+                            .http()
+                            .put("/members/m" + member, "")
+                            .ok());
         }
         return false;
     }

@@ -87,9 +87,10 @@ class TicketsIT {
     }
 
     private static void assertRefused(NodeProcess node, String cause) {
-        Await.until("the members refuse it: " + cause, TIMEOUT, () -> node.status()
-                .body()
-                .matches("(?s).*MUSTER-0728 says: .*" + cause + ".*"));
+        Await.until(
+                "the members refuse it: " + cause,
+                TIMEOUT,
+                () -> node.status().body().matches("(?s).*MUSTER-0728 says: .*" + cause + ".*"));
         assertEquals(503, readLocally(node, "first").code());
         assertFalse(Files.exists(node.data().resolve("log")));
     }
@@ -136,11 +137,15 @@ class TicketsIT {
 
             issue("n1", issuer, "n1", "example", later);
             issue("n2", issuer, "n2", "example", later);
-            Await.until("the ticket of n3 expires", TIMEOUT, () -> cluster.others(third).stream()
-                    .allMatch(node -> node.firstLine("MUSTER-0729").isPresent()));
-            Await.until("the others write", TIMEOUT, () -> first.http()
-                    .put("/kv/second", "private")
-                    .ok());
+            Await.until(
+                    "the ticket of n3 expires",
+                    TIMEOUT,
+                    () -> cluster.others(third).stream()
+                            .allMatch(node -> node.firstLine("MUSTER-0729").isPresent()));
+            Await.until(
+                    "the others write",
+                    TIMEOUT,
+                    () -> first.http().put("/kv/second", "private").ok());
             Await.until("n3 is not ready", TIMEOUT, third::reportsNotReady);
             assertEquals(404, readLocally(third, "second").code());
         }

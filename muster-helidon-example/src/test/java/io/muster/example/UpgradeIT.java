@@ -227,8 +227,10 @@ class UpgradeIT {
             try {
                 cluster.awaitReady();
                 count(cluster.node("n1"), "c", 0);
-                Await.until("the client reports the refusal", TIMEOUT, () -> client.printed()
-                        .contains("upgrade this client to " + Releases.PREVIOUS));
+                Await.until(
+                        "the client reports the refusal",
+                        TIMEOUT,
+                        () -> client.printed().contains("upgrade this client to " + Releases.PREVIOUS));
                 assertFalse(client.ready());
                 Answer refused = client.http().post("/counters/c/add?delta=1", "text/plain", "", RequestKeys.of("c1"));
                 assertTrue(UNANSWERED.contains(refused.code()), refused::toString);
@@ -293,8 +295,10 @@ class UpgradeIT {
         NodeProcess node = cluster.node(id);
         long since = node.printedBytes();
         restart(id, jar);
-        Await.until(id + " reports the refusal", TIMEOUT, () -> node.firstLine("first run " + Releases.PREVIOUS, since)
-                .isPresent());
+        Await.until(
+                id + " reports the refusal",
+                TIMEOUT,
+                () -> node.firstLine("first run " + Releases.PREVIOUS, since).isPresent());
         assertFalse(node.ready());
     }
 

@@ -71,14 +71,16 @@ class WalletsIT {
             for (int i = 0; i < WALLETS.size(); i++) {
                 checkWallet(WALLETS.get(i), sent.get(i).get(), sink);
             }
-            Await.until("all transfers arrive", TIMEOUT, () -> read("pool")
-                    .field("balance")
-                    .equals(Integer.toString(rounds.get())));
+            Await.until(
+                    "all transfers arrive",
+                    TIMEOUT,
+                    () -> read("pool").field("balance").equals(Integer.toString(rounds.get())));
             assertEquals(
                     rounds.get(), Set.of(read("pool").field("refs").split(",")).size());
-            Await.until("the deposit after the poison", TIMEOUT, () -> read("p")
-                    .field("refs")
-                    .equals("first,later"));
+            Await.until(
+                    "the deposit after the poison",
+                    TIMEOUT,
+                    () -> read("p").field("refs").equals("first,later"));
             String dead = read("p/dead-letters").body();
             assertTrue(dead.contains("\"ref\":\"poison\",\"deliveries\":10"), dead);
         }
@@ -178,9 +180,10 @@ class WalletsIT {
             rounds.incrementAndGet();
             // The load is paced by the delayed deposits, so that no wallet passes the 1,000 references that it keeps.
             if (round % 4 == 3) {
-                Await.until("a delayed deposit", TIMEOUT, () -> read(wallet)
-                        .field("refs")
-                        .contains(name + "-late"));
+                Await.until(
+                        "a delayed deposit",
+                        TIMEOUT,
+                        () -> read(wallet).field("refs").contains(name + "-late"));
             }
         }
         return refs;

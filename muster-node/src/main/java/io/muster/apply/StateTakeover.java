@@ -67,7 +67,8 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         try {
             Precopy.Loaded[] loaded = new Precopy.Loaded[1];
             List<String> losses = Losses.keeping(
-                    keepsFields, () -> release.code().adopt(() -> loaded[0] = release.code().loadPrecopy(in), null));
+                    keepsFields,
+                    () -> release.code().adopt(() -> loaded[0] = release.code().loadPrecopy(in), null));
             return scope.wasUsed() ? null : new LoadedPrecopy(loaded[0], losses);
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
             return null;

@@ -72,17 +72,16 @@ record JwtKey(Key key, @Nullable Object id, List<JwtAlgorithm> algorithms) {
                 throw new InvalidKeySpecException("a PEM block has no end; copy the whole key");
             }
             byte[] der = Base64.getMimeDecoder().decode(block.group(2));
-            Key key =
-                    switch (block.group(1)) {
-                        case "PUBLIC KEY" -> publicKey(der);
-                        case "CERTIFICATE" ->
-                            CertificateFactory.getInstance("X.509")
-                                    .generateCertificate(new ByteArrayInputStream(der))
-                                    .getPublicKey();
-                        default ->
-                            throw new InvalidKeySpecException("it has a block " + block.group(1)
-                                    + "; give it a CERTIFICATE, or the PUBLIC KEY that 'openssl pkey -pubout' writes");
-                    };
+            Key key = switch (block.group(1)) {
+                case "PUBLIC KEY" -> publicKey(der);
+                case "CERTIFICATE" ->
+                    CertificateFactory.getInstance("X.509")
+                            .generateCertificate(new ByteArrayInputStream(der))
+                            .getPublicKey();
+                default ->
+                    throw new InvalidKeySpecException("it has a block " + block.group(1)
+                            + "; give it a CERTIFICATE, or the PUBLIC KEY that 'openssl pkey -pubout' writes");
+            };
             keys.add(of(key, null, null));
         }
         return keys;

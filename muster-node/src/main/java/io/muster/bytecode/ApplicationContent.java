@@ -130,8 +130,9 @@ public final class ApplicationContent {
      */
     private boolean isOfNode(String name) {
         return ContentRules.isKeyOrLog(name)
-                && scans.stream().flatMap(scan -> scan.own.stream()).noneMatch(own -> own.files()
-                        .containsKey(name));
+                && scans.stream()
+                        .flatMap(scan -> scan.own.stream())
+                        .noneMatch(own -> own.files().containsKey(name));
     }
 
     private void addResource(String name, boolean leftOut, Map<String, Long> all) {

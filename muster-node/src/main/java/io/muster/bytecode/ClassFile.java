@@ -95,9 +95,7 @@ public final class ClassFile {
 
         /** Whether the class of the receiver decides which method runs. */
         public boolean isVirtual() {
-            return opcode == Opcode.INVOKEVIRTUAL
-                    || opcode == Opcode.INVOKEINTERFACE
-                    || opcode == Opcode.INVOKEDYNAMIC;
+            return opcode == Opcode.INVOKEVIRTUAL || opcode == Opcode.INVOKEINTERFACE || opcode == Opcode.INVOKEDYNAMIC;
         }
     }
 
@@ -311,7 +309,10 @@ public final class ClassFile {
     public Set<String> references() {
         Set<String> names = new TreeSet<>();
         for (String text : texts) {
-            TYPE_IN_DESCRIPTOR.matcher(text).results().forEach(type -> names.add(type.group(1).replace('/', '.')));
+            TYPE_IN_DESCRIPTOR
+                    .matcher(text)
+                    .results()
+                    .forEach(type -> names.add(type.group(1).replace('/', '.')));
         }
         classes.stream().filter(name -> !name.startsWith("[")).forEach(name -> names.add(name.replace('/', '.')));
         return names;

@@ -151,8 +151,9 @@ public final class CodeFingerprint {
         summaryOf(type).ifPresent(file -> {
             hash = hash * 1_000_003 + file.checksum();
             hashed.add(type);
-            file.references().stream().filter(name -> !seen.contains(name)).forEach(name -> Classes.load(name, type)
-                    .ifPresent(this::add));
+            file.references().stream()
+                    .filter(name -> !seen.contains(name))
+                    .forEach(name -> Classes.load(name, type).ifPresent(this::add));
         });
     }
 

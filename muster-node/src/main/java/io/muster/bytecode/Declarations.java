@@ -78,8 +78,9 @@ final class Declarations {
 
     /** Returns whether an element has an annotation with one of some simple names. */
     static boolean has(AnnotatedElement element, String... annotations) {
-        return Stream.of(element.getAnnotations()).anyMatch(each -> List.of(annotations)
-                .contains(each.annotationType().getSimpleName()));
+        return Stream.of(element.getAnnotations())
+                .anyMatch(each ->
+                        List.of(annotations).contains(each.annotationType().getSimpleName()));
     }
 
     /** Returns an attribute of the annotation with a simple name, or empty if the element has no such annotation. */

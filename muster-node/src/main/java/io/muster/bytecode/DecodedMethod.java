@@ -149,8 +149,8 @@ final class DecodedMethod {
                 lambda = callSite(site.invokedynamic());
             }
             case LoadConstantInstruction load -> constant = constant(load.constantEntry());
-            case TypeCheckInstruction check when opcode == Opcode.CHECKCAST ->
-                cast = check.type().asInternalName();
+            case TypeCheckInstruction check
+            when opcode == Opcode.CHECKCAST -> cast = check.type().asInternalName();
             default -> {}
         }
         if (use != null && (opcode == Opcode.PUTFIELD || opcode == Opcode.NEW || opcode.kind() == Opcode.Kind.INVOKE)) {
@@ -211,13 +211,12 @@ final class DecodedMethod {
                 || !(arguments.get(1) instanceof MethodHandleEntry target && isOfMethod(target))) {
             return null;
         }
-        Opcode opcode =
-                switch (target.kind()) {
-                    case MethodHandleInfo.REF_invokeStatic -> Opcode.INVOKESTATIC;
-                    case MethodHandleInfo.REF_invokeSpecial -> Opcode.INVOKESPECIAL;
-                    case MethodHandleInfo.REF_newInvokeSpecial -> Opcode.NEW;
-                    default -> Opcode.INVOKEVIRTUAL;
-                };
+        Opcode opcode = switch (target.kind()) {
+            case MethodHandleInfo.REF_invokeStatic -> Opcode.INVOKESTATIC;
+            case MethodHandleInfo.REF_invokeSpecial -> Opcode.INVOKESPECIAL;
+            case MethodHandleInfo.REF_newInvokeSpecial -> Opcode.NEW;
+            default -> Opcode.INVOKEVIRTUAL;
+        };
         return Use.of(opcode, target.reference());
     }
 

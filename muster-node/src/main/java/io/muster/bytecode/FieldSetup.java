@@ -73,9 +73,8 @@ final class FieldSetup {
 
     private void addFields(Executable initializer, Class<?> type, List<Instruction> code, boolean direct) {
         // Without branches and variables, the instruction before a store shows all that the value depends on.
-        boolean plain = direct
-                && code.stream()
-                        .noneMatch(each -> each.successors().size() > 1 || each.is(Opcode.Kind.STORE));
+        boolean plain =
+                direct && code.stream().noneMatch(each -> each.successors().size() > 1 || each.is(Opcode.Kind.STORE));
         for (int i = 0; i < code.size(); i++) {
             Use use = code.get(i).use();
             Opcode opcode = code.get(i).opcode();

@@ -231,8 +231,7 @@ public final class InputNames {
         prefix(point, "ConfigProperties").ifPresent(this::addPrefix);
         if (point instanceof Field field) {
             Class<?> owner = field.getDeclaringClass();
-            name.filter(String::isEmpty)
-                    .ifPresent(_ -> add.accept(owner.getCanonicalName() + "." + field.getName()));
+            name.filter(String::isEmpty).ifPresent(_ -> add.accept(owner.getCanonicalName() + "." + field.getName()));
             prefix(owner, "ConfigProperties")
                     .ifPresent(prefix -> add.accept(
                             prefix + name.filter(text -> !text.isEmpty()).orElse(field.getName())));

@@ -15,7 +15,7 @@ final class MusterFiles {
                     "Group",
                     "[^/]+|(apply|auth|bytecode|codec|codes|config|discovery|duty|heap|inspect|internal|json|log"
                             + "|node|options|platform|question|read|record|release|scope|snapshot|spi|status|tls"
- + "|transport|wire)/.*"),
+                            + "|transport|wire)/.*"),
             library("cdi/Replicated", "cdi/.*"),
             library("service/Service", "(service|sql)/.*"),
             library("testing/SimCluster", "testing/.*"),

@@ -325,15 +325,14 @@ final class NormalizedClass {
     /** Hashes the target and the path of an annotation outside code as the signed bytes of JVMS 4.7.20. */
     private static void typeAnnotation(TypeAnnotation annotation, Part part) {
         part.add(annotation.targetInfo().targetType().targetTypeValue());
-        List<Integer> target =
-                switch (annotation.targetInfo()) {
-                    case TypeParameterTarget at -> List.of(at.typeParameterIndex());
-                    case FormalParameterTarget at -> List.of(at.formalParameterIndex());
-                    case SupertypeTarget at -> List.of(at.supertypeIndex() >> 8, at.supertypeIndex());
-                    case ThrowsTarget at -> List.of(at.throwsTargetIndex() >> 8, at.throwsTargetIndex());
-                    case TypeParameterBoundTarget at -> List.of(at.typeParameterIndex(), at.boundIndex());
-                    default -> List.of();
-                };
+        List<Integer> target = switch (annotation.targetInfo()) {
+            case TypeParameterTarget at -> List.of(at.typeParameterIndex());
+            case FormalParameterTarget at -> List.of(at.formalParameterIndex());
+            case SupertypeTarget at -> List.of(at.supertypeIndex() >> 8, at.supertypeIndex());
+            case ThrowsTarget at -> List.of(at.throwsTargetIndex() >> 8, at.throwsTargetIndex());
+            case TypeParameterBoundTarget at -> List.of(at.typeParameterIndex(), at.boundIndex());
+            default -> List.of();
+        };
         target.forEach(each -> part.add(each.byteValue()));
         part.add((byte) annotation.targetPath().size());
         for (TypeAnnotation.TypePathComponent step : annotation.targetPath()) {
@@ -356,7 +355,8 @@ final class NormalizedClass {
         switch (value) {
             case AnnotationValue.OfClass type -> part.addSignature(type.className());
             case AnnotationValue.OfEnum named ->
-                part.addSignature(named.className().stringValue() + named.constantName().stringValue());
+                part.addSignature(
+                        named.className().stringValue() + named.constantName().stringValue());
             case AnnotationValue.OfAnnotation nested -> annotation(nested.annotation(), part);
             case AnnotationValue.OfArray all -> part.counted(all.values()).forEach(each -> annotationValue(each, part));
             case AnnotationValue.OfConstant plain -> {

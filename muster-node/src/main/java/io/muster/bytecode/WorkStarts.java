@@ -58,16 +58,18 @@ public final class WorkStarts {
         this.classes = classes;
         this.inputs = inputs;
         this.references = new WorkReferences(classes);
-        if (classes.content().roots().stream().allMatch(bean -> Classes.load("io.muster.service.job.Jobs", bean)
-                .isEmpty())) {
+        if (classes.content().roots().stream()
+                .allMatch(
+                        bean -> Classes.load("io.muster.service.job.Jobs", bean).isEmpty())) {
             return;
         }
         List<Class<?>> beans =
                 inputs.beans().stream().filter(inputs::isOfApplication).toList();
         for (Class<?> bean : beans) {
-            Declarations.hierarchy(bean).forEach(supertype -> receivers
-                    .computeIfAbsent(supertype, _ -> new ArrayList<>())
-                    .add(bean));
+            Declarations.hierarchy(bean)
+                    .forEach(supertype -> receivers
+                            .computeIfAbsent(supertype, _ -> new ArrayList<>())
+                            .add(bean));
             tolerate(() -> classes.normalized(bean).methods().values().forEach(part -> node(bean, part)));
         }
         groupWrites.forEach(write -> writes.addAll(nodeOf(write)));

@@ -301,8 +301,9 @@ public final class WriteInputs {
         for (AnnotatedElement producer : wiring.producers(point, type)) {
             addElement(producer);
         }
-        Declarations.classes(type).filter(Class::isInterface).forEach(wanted -> beans.stream()
-                .filter(wanted::isAssignableFrom)
-                .forEach(this::addType));
+        Declarations.classes(type)
+                .filter(Class::isInterface)
+                .forEach(wanted ->
+                        beans.stream().filter(wanted::isAssignableFrom).forEach(this::addType));
     }
 }

@@ -50,20 +50,19 @@ final class SchemaBuilder {
         if (known != null) {
             return known;
         }
-        int position =
-                switch (shape) {
-                    case RecordShape record -> object(shape, record.members());
-                    case ObjectShape object -> object(shape, object.members());
-                    case SumShape sum -> sum(sum);
-                    case EnumShape<?> constants -> constants(constants);
-                    case OptionalShape<?> optional -> visit(optional.inner());
-                    case AtomicShape atomic -> visit(atomic.inner());
-                    case ArrayShape array -> sequence(CommandSchema.LIST, List.of(array.inner()));
-                    case CollectionShape collection -> sequence(CommandSchema.LIST, List.of(collection.inner()));
-                    case MapShape map -> sequence(CommandSchema.MAP, List.of(map.key(), map.inner()));
-                    case Scalar<?> scalar -> add(CommandSchema.SCALAR, Scalars.nameOf(scalar), 0, new TreeMap<>());
-                    default -> CommandSchema.OPAQUE;
-                };
+        int position = switch (shape) {
+            case RecordShape record -> object(shape, record.members());
+            case ObjectShape object -> object(shape, object.members());
+            case SumShape sum -> sum(sum);
+            case EnumShape<?> constants -> constants(constants);
+            case OptionalShape<?> optional -> visit(optional.inner());
+            case AtomicShape atomic -> visit(atomic.inner());
+            case ArrayShape array -> sequence(CommandSchema.LIST, List.of(array.inner()));
+            case CollectionShape collection -> sequence(CommandSchema.LIST, List.of(collection.inner()));
+            case MapShape map -> sequence(CommandSchema.MAP, List.of(map.key(), map.inner()));
+            case Scalar<?> scalar -> add(CommandSchema.SCALAR, Scalars.nameOf(scalar), 0, new TreeMap<>());
+            default -> CommandSchema.OPAQUE;
+        };
         positions.put(shape, position);
         return position;
     }

@@ -257,8 +257,10 @@ final class ConfigNames {
     private static boolean resembles(List<String> name, List<String> key) {
         return name.size() >= key.size()
                 && name.size() <= key.size() + 1
-                && key.stream().allMatch(wanted -> name.stream()
-                        .anyMatch(word -> word.startsWith(wanted) || (word.length() > 3 && wanted.startsWith(word))));
+                && key.stream()
+                        .allMatch(wanted -> name.stream()
+                                .anyMatch(word ->
+                                        word.startsWith(wanted) || (word.length() > 3 && wanted.startsWith(word))));
     }
 
     private static String nearest(String name) {

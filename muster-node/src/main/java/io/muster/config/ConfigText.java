@@ -89,15 +89,14 @@ public final class ConfigText {
         if (!matcher.matches()) {
             throw noSize(text);
         }
-        long factor =
-                switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
-                    case "", "b", "byte", "bytes" -> 1L;
-                    case "kib", "ki", "kb", "k" -> 1L << 10;
-                    case "mib", "mi", "mb", "m" -> 1L << 20;
-                    case "gib", "gi", "gb", "g" -> 1L << 30;
-                    case "tib", "ti", "tb", "t" -> 1L << 40;
-                    default -> throw noSize(text);
-                };
+        long factor = switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
+            case "", "b", "byte", "bytes" -> 1L;
+            case "kib", "ki", "kb", "k" -> 1L << 10;
+            case "mib", "mi", "mb", "m" -> 1L << 20;
+            case "gib", "gi", "gb", "g" -> 1L << 30;
+            case "tib", "ti", "tb", "t" -> 1L << 40;
+            default -> throw noSize(text);
+        };
         try {
             return new BigDecimal(matcher.group(1))
                     .multiply(BigDecimal.valueOf(factor))
@@ -192,16 +191,15 @@ public final class ConfigText {
      */
     static @Nullable String choice(String text, List<String> choices) {
         String word = text.toLowerCase(Locale.ROOT).replace('_', '-').replace(' ', '-');
-        List<String> meanings =
-                switch (word) {
-                    case "dev" -> List.of("development");
-                    case "test" -> List.of("testing");
-                    case "prod" -> List.of("production");
-                    case "warning" -> List.of("warn");
-                    case "yes", "y", "on", "1", "enabled" -> List.of("true");
-                    // Without forced joining, muster.bootstrap.join is auto.
-                    default -> off(word) ? List.of("false", "off", "auto") : List.of();
-                };
+        List<String> meanings = switch (word) {
+            case "dev" -> List.of("development");
+            case "test" -> List.of("testing");
+            case "prod" -> List.of("production");
+            case "warning" -> List.of("warn");
+            case "yes", "y", "on", "1", "enabled" -> List.of("true");
+            // Without forced joining, muster.bootstrap.join is auto.
+            default -> off(word) ? List.of("false", "off", "auto") : List.of();
+        };
         return choices.contains(word)
                 ? word
                 : meanings.stream().filter(choices::contains).findFirst().orElse(null);

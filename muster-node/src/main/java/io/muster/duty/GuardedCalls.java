@@ -65,8 +65,7 @@ public final class GuardedCalls {
             release(subject);
             return CompletableFuture.failedFuture(e);
         }
-        return result.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .whenComplete((_, _) -> task.cancel(true));
+        return result.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).whenComplete((_, _) -> task.cancel(true));
     }
 
     private <T> void run(String subject, FutureTask<T> task, CompletableFuture<T> result) {

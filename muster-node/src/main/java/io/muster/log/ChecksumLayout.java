@@ -17,7 +17,10 @@ public enum ChecksumLayout {
     public ByteBuffer seal(byte[] content) {
         int checksum = RecordFormat.crc(ByteBuffer.wrap(content), 0, content.length);
         ByteBuffer file = ByteBuffer.allocate(content.length + Integer.BYTES);
-        return (this == FIRST ? file.putInt(checksum).put(content) : file.put(content).putInt(checksum)).flip();
+        return (this == FIRST
+                        ? file.putInt(checksum).put(content)
+                        : file.put(content).putInt(checksum))
+                .flip();
     }
 
     /** Returns the content of a file, or null if its checksum is missing or wrong. */

@@ -149,14 +149,13 @@ public final class FileDevice implements LogDevice {
     }
 
     private static UncheckedIOException refused(Path path, String where, IOException e) {
-        String reason =
-                switch (e) {
-                    case AccessDeniedException _ -> "access denied";
-                    case NoSuchFileException _ -> "no such file";
-                    case FileAlreadyExistsException _ -> "it already exists";
-                    case FileSystemException other when other.getReason() != null -> other.getReason();
-                    default -> String.valueOf(e.getMessage());
-                };
+        String reason = switch (e) {
+            case AccessDeniedException _ -> "access denied";
+            case NoSuchFileException _ -> "no such file";
+            case FileAlreadyExistsException _ -> "it already exists";
+            case FileSystemException other when other.getReason() != null -> other.getReason();
+            default -> String.valueOf(e.getMessage());
+        };
         String text = path + where + ": " + reason;
         return isFull(path, reason) ? new NoSpaceException(text, e) : new UncheckedIOException(text, e);
     }

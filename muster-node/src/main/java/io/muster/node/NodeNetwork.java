@@ -169,8 +169,9 @@ final class NodeNetwork {
             gauges.put("muster_tls_reloads_total", tls::generation);
             gauges.put("muster_tls_reload_failing", () -> tls.reloadFails() ? 1 : 0);
             if (tls.secondsUntilExpiry().isPresent()) {
-                gauges.put("muster_tls_certificate_expiry_seconds", () -> tls.secondsUntilExpiry()
-                        .orElseThrow());
+                gauges.put(
+                        "muster_tls_certificate_expiry_seconds",
+                        () -> tls.secondsUntilExpiry().orElseThrow());
             }
         }
         if (authentication != null) {

@@ -76,7 +76,8 @@ record NodePort(
 
     @Override
     public boolean isUpgraded() {
-        return parts().filter(parts -> parts.context().peerAdmission().olderMember() == null).isPresent();
+        return parts().filter(parts -> parts.context().peerAdmission().olderMember() == null)
+                .isPresent();
     }
 
     @Override
@@ -96,7 +97,8 @@ record NodePort(
     }
 
     private Optional<IdempotencyKeys> keys(String group) {
-        return parts().map(parts -> parts.groups().get(group)).map(local -> local.state().keys());
+        return parts().map(parts -> parts.groups().get(group))
+                .map(local -> local.state().keys());
     }
 
     private Optional<NodeComponents> parts() {

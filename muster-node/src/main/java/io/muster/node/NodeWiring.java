@@ -341,10 +341,11 @@ final class NodeWiring {
         Retention history = new Retention(config, environment, storage);
         LogMaintenance maintenance = new LogMaintenance(storage, health, diskMonitor, history);
         LogWriter writer = new LogWriter(
-                log, inbox.events(), maintenance.wakeSignal()::wake, health::logSpace, fsync -> shared.metrics
-                        .telemetry()
-                        .fsync()
-                        .time(environment::nanoTime, fsync));
+                log,
+                inbox.events(),
+                maintenance.wakeSignal()::wake,
+                health::logSpace,
+                fsync -> shared.metrics.telemetry().fsync().time(environment::nanoTime, fsync));
         SnapshotEvents snapshotEvents = new SnapshotEvents(inbox.events(), inbox.requests(), context);
         SnapshotWorker snapshotWorker = new SnapshotWorker(
                 storage.snapshots(),

@@ -65,7 +65,8 @@ public final class RequestWrites {
         RequestWrites request = current();
         return request == null
                 ? executor
-                : task -> executor.execute(() -> ScopedValue.where(CARRIED, request).run(task));
+                : task -> executor.execute(
+                        () -> ScopedValue.where(CARRIED, request).run(task));
     }
 
     /** Returns the block of the request that the container has propagated to the calling thread, or null. */

@@ -125,24 +125,23 @@ public sealed interface ReleaseEntry {
      */
     static ReleaseEntry decode(Unpacker in) {
         int type = in.integer(1, 8);
-        ReleaseEntry entry =
-                switch (type) {
-                    case 1 -> new Announce(in.integer(), in.integer(), in.integer(), text(in.string()));
-                    case 2 -> sealOrPrepare(in.integer(), in.integer(), in.integer());
-                    case 3 -> new Report(in.integer(), in.integer(), in.integer());
-                    case 4 ->
-                        new Chunk(
-                                in.integer(),
-                                in.integer(),
-                                in.integer(),
-                                in.integer(),
-                                in.integer(),
-                                Payload.wrap(in.binary()));
-                    case 5 -> new Open(in.integer());
-                    case 6 -> new Abort(in.integer(), text(in.string()));
-                    case 7 -> new Approve(in.integer());
-                    default -> new AcceptLoss(in.integer());
-                };
+        ReleaseEntry entry = switch (type) {
+            case 1 -> new Announce(in.integer(), in.integer(), in.integer(), text(in.string()));
+            case 2 -> sealOrPrepare(in.integer(), in.integer(), in.integer());
+            case 3 -> new Report(in.integer(), in.integer(), in.integer());
+            case 4 ->
+                new Chunk(
+                        in.integer(),
+                        in.integer(),
+                        in.integer(),
+                        in.integer(),
+                        in.integer(),
+                        Payload.wrap(in.binary()));
+            case 5 -> new Open(in.integer());
+            case 6 -> new Abort(in.integer(), text(in.string()));
+            case 7 -> new Approve(in.integer());
+            default -> new AcceptLoss(in.integer());
+        };
         in.finish();
         return entry;
     }

@@ -127,8 +127,9 @@ public abstract class ReplayScope {
 
     private static boolean initializesClass() {
         // The walk ends at the applier, because a static initializer may run a whole simulation.
-        return StackWalker.getInstance().walk(frames -> frames.takeWhile(
-                        frame -> !frame.getClassName().equals("io.muster.apply.ReplicatedState"))
-                .anyMatch(frame -> frame.getMethodName().equals("<clinit>")));
+        return StackWalker.getInstance()
+                .walk(frames -> frames.takeWhile(
+                                frame -> !frame.getClassName().equals("io.muster.apply.ReplicatedState"))
+                        .anyMatch(frame -> frame.getMethodName().equals("<clinit>")));
     }
 }

@@ -67,7 +67,8 @@ final class HandshakeRules {
         }
         String remedy = ClientIds.isClient(theirs.nodeId())
                 ? "upgrade this client to " + FormatNumber.PREVIOUS_VERSION + " or newer"
-                : "first run " + FormatNumber.PREVIOUS_VERSION + " on all members, or stop all and upgrade them together";
+                : "first run " + FormatNumber.PREVIOUS_VERSION
+                        + " on all members, or stop all and upgrade them together";
         return new Refusal(
                 DisconnectReason.NO_COMMON_VERSION,
                 "'" + theirs.nodeId() + "' runs a version of Muster that is too old for '" + me.nodeId() + "': "

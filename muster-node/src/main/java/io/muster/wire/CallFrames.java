@@ -96,18 +96,17 @@ final class CallFrames {
         int group = FrameCodec.groupOf(frame);
         FrameCodec.skipToFields(frame);
         long token = FixedPack.u64(frame);
-        Call call =
-                switch (kind) {
-                    case PROPOSE -> propose(frame, group, token);
-                    case REPLY -> reply(frame, group, token);
-                    case SNAPSHOT_ASK -> ask(frame, group, token);
-                    case SNAPSHOT_PIECE -> piece(frame, group, token);
-                    case SNAPSHOT_HELD -> held(frame, group, token);
-                    case REQUEST -> request(frame, token);
-                    case RESPONSE -> response(frame, token);
-                    case CLOCK -> new DirectCall.Clock(token, FixedPack.flag(frame), FixedPack.number(frame));
-                    default -> throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not a call");
-                };
+        Call call = switch (kind) {
+            case PROPOSE -> propose(frame, group, token);
+            case REPLY -> reply(frame, group, token);
+            case SNAPSHOT_ASK -> ask(frame, group, token);
+            case SNAPSHOT_PIECE -> piece(frame, group, token);
+            case SNAPSHOT_HELD -> held(frame, group, token);
+            case REQUEST -> request(frame, token);
+            case RESPONSE -> response(frame, token);
+            case CLOCK -> new DirectCall.Clock(token, FixedPack.flag(frame), FixedPack.number(frame));
+            default -> throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not a call");
+        };
         FrameCodec.checkValue(call.group() == group, "direct calls must not have a group");
         frame.position(frame.limit());
         return call;

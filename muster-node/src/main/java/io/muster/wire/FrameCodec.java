@@ -190,16 +190,15 @@ public final class FrameCodec {
 
     /** Checks the size of a frame's body against the limit for its kind. */
     private static void checkBody(FrameKind kind, int bytes, FrameLimits limits) {
-        int max =
-                switch (kind) {
-                    case GOODBYE -> LinkFrames.GOODBYE_TEXT_MAX;
-                    case TICKETS -> Tickets.BODY_BYTES_MAX;
-                    case PROPOSE -> limits.entryBytes();
-                    case REQUEST -> DirectCall.TOPIC_BYTES_MAX + DirectCall.BODY_BYTES_MAX;
-                    case RESPONSE -> DirectCall.BODY_BYTES_MAX;
-                    case SNAPSHOT_PIECE -> Math.min(limits.frameBytes(), Call.SnapshotPiece.BYTES_MAX);
-                    default -> limits.frameBytes();
-                };
+        int max = switch (kind) {
+            case GOODBYE -> LinkFrames.GOODBYE_TEXT_MAX;
+            case TICKETS -> Tickets.BODY_BYTES_MAX;
+            case PROPOSE -> limits.entryBytes();
+            case REQUEST -> DirectCall.TOPIC_BYTES_MAX + DirectCall.BODY_BYTES_MAX;
+            case RESPONSE -> DirectCall.BODY_BYTES_MAX;
+            case SNAPSHOT_PIECE -> Math.min(limits.frameBytes(), Call.SnapshotPiece.BYTES_MAX);
+            default -> limits.frameBytes();
+        };
         if (bytes > max) {
             throw new FrameException(
                     FrameException.Reason.TOO_LARGE, kind + " of " + bytes + " bytes, at most " + max + " are allowed");

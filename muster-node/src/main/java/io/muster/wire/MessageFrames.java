@@ -123,37 +123,33 @@ final class MessageFrames {
         long term = FrameCodec.termOf(frame);
         FrameCodec.skipToFields(frame);
         long id = FixedPack.u64(frame);
-        Message message =
-                switch (kind) {
-                    case APPEND -> append(frame, new Head(group, from, to, term, id), limits);
-                    case APPEND_REPLY -> appendReply(frame, new Head(group, from, to, term, id));
-                    case PRE_VOTE, VOTE, ASKED_VOTE -> vote(kind, frame, new Head(group, from, to, term, id));
-                    case PRE_VOTE_REPLY, VOTE_REPLY ->
-                        new Message.VoteReply(
-                                group, from, to, term, kind == FrameKind.PRE_VOTE_REPLY, id, FixedPack.flag(frame));
-                    case HEARTBEAT, BINDING_HEARTBEAT, RESTING_HEARTBEAT ->
-                        heartbeat(kind, frame, new Head(group, from, to, term, id));
-                    case HEARTBEAT_REPLY, RESTING_REPLY ->
-                        new Message.HeartbeatReply(
-                                group,
-                                from,
-                                to,
-                                term,
-                                id,
-                                FixedPack.number(frame),
-                                FixedPack.number(frame),
-                                kind == FrameKind.RESTING_REPLY);
-                    case SNAPSHOT_OFFER -> new Message.SnapshotOffer(group, from, to, term, id, mark(frame, term));
-                    case TIMEOUT_NOW ->
-                        new Message.TimeoutNow(group, from, to, term, id(id, FixedPack.number(frame), term));
-                    case READ_INDEX, LEASE_INDEX ->
-                        new Message.ReadIndex(group, from, to, term, id, kind == FrameKind.LEASE_INDEX);
-                    case READ_INDEX_REPLY ->
-                        new Message.ReadIndexReply(
-                                group, from, to, term, id, FixedPack.flag(frame), FixedPack.number(frame));
-                    default ->
-                        throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not a message");
-                };
+        Message message = switch (kind) {
+            case APPEND -> append(frame, new Head(group, from, to, term, id), limits);
+            case APPEND_REPLY -> appendReply(frame, new Head(group, from, to, term, id));
+            case PRE_VOTE, VOTE, ASKED_VOTE -> vote(kind, frame, new Head(group, from, to, term, id));
+            case PRE_VOTE_REPLY, VOTE_REPLY ->
+                new Message.VoteReply(
+                        group, from, to, term, kind == FrameKind.PRE_VOTE_REPLY, id, FixedPack.flag(frame));
+            case HEARTBEAT, BINDING_HEARTBEAT, RESTING_HEARTBEAT ->
+                heartbeat(kind, frame, new Head(group, from, to, term, id));
+            case HEARTBEAT_REPLY, RESTING_REPLY ->
+                new Message.HeartbeatReply(
+                        group,
+                        from,
+                        to,
+                        term,
+                        id,
+                        FixedPack.number(frame),
+                        FixedPack.number(frame),
+                        kind == FrameKind.RESTING_REPLY);
+            case SNAPSHOT_OFFER -> new Message.SnapshotOffer(group, from, to, term, id, mark(frame, term));
+            case TIMEOUT_NOW -> new Message.TimeoutNow(group, from, to, term, id(id, FixedPack.number(frame), term));
+            case READ_INDEX, LEASE_INDEX ->
+                new Message.ReadIndex(group, from, to, term, id, kind == FrameKind.LEASE_INDEX);
+            case READ_INDEX_REPLY ->
+                new Message.ReadIndexReply(group, from, to, term, id, FixedPack.flag(frame), FixedPack.number(frame));
+            default -> throw new FrameException(FrameException.Reason.MISPLACED_KIND, kind + " is not a message");
+        };
         frame.position(frame.limit());
         return message;
     }

@@ -71,8 +71,9 @@ class OldResultsTest {
         ring.next = ring;
         for (Link value : List.of(ring, new Last())) {
             assertEquals(
-                    assertThrows(NotEncodableException.class, () -> codecs.of(Link.class, "r")
-                                    .encode(value))
+                    assertThrows(
+                                    NotEncodableException.class,
+                                    () -> codecs.of(Link.class, "r").encode(value))
                             .getMessage(),
                     assertThrows(NotEncodableException.class, () -> inEntry(false, () -> results.encode(value)))
                             .getMessage());
@@ -103,7 +104,7 @@ class OldResultsTest {
 
     private static SortedSet<String> ranking(boolean secret, boolean reversed) {
         TypedStateMachine machine = TypedStateMachine.of(new Ranking());
-        return machine.result(
-                new CommandResult(1, inEntry(secret, () -> machine.apply(machine.encode(reversed), null))));
+        return machine.result(new CommandResult(
+                1, inEntry(secret, () -> machine.apply(machine.encode(reversed), null))));
     }
 }

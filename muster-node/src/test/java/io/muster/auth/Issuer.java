@@ -44,21 +44,19 @@ public final class Issuer {
 
     String jwk(String id) {
         byte[] der = pair.getPublic().getEncoded();
-        String members =
-                switch (pair.getPublic()) {
-                    case RSAPublicKey rsa ->
-                        "'kty':'RSA','e':'AQAB','n':'%s'"
-                                .formatted(encode(rsa.getModulus().toByteArray()));
-                    case ECPublicKey ec ->
-                        "'kty':'EC','crv':'P-%d','x':'%s','y':'%s'"
-                                .formatted(
-                                        ec.getParams().getOrder().bitLength(),
-                                        encode(ec.getW().getAffineX().toByteArray()),
-                                        encode(ec.getW().getAffineY().toByteArray()));
-                    default ->
-                        "'kty':'OKP','crv':'%s','x':'%s'"
-                                .formatted(signature, encode(Arrays.copyOfRange(der, 12, der.length)));
-                };
+        String members = switch (pair.getPublic()) {
+            case RSAPublicKey rsa ->
+                "'kty':'RSA','e':'AQAB','n':'%s'"
+                        .formatted(encode(rsa.getModulus().toByteArray()));
+            case ECPublicKey ec ->
+                "'kty':'EC','crv':'P-%d','x':'%s','y':'%s'"
+                        .formatted(
+                                ec.getParams().getOrder().bitLength(),
+                                encode(ec.getW().getAffineX().toByteArray()),
+                                encode(ec.getW().getAffineY().toByteArray()));
+            default ->
+                "'kty':'OKP','crv':'%s','x':'%s'".formatted(signature, encode(Arrays.copyOfRange(der, 12, der.length)));
+        };
         return ("{'kid':'" + id + "'," + members + "}").replace('\'', '"');
     }
 

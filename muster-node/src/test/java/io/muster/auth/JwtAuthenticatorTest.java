@@ -147,8 +147,9 @@ class JwtAuthenticatorTest {
             assertEquals(1, node.metrics().get("muster_ticket_renewals_total"));
 
             file("revoked-file", "t2");
-            Await.until("it is revoked", () -> String.valueOf(node.status().warning())
-                    .contains("MUSTER-0726"));
+            Await.until(
+                    "it is revoked",
+                    () -> String.valueOf(node.status().warning()).contains("MUSTER-0726"));
             assertEquals(Map.of(), node.claims("n1"));
         }
     }

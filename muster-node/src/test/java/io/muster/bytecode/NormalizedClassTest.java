@@ -71,11 +71,13 @@ class NormalizedClassTest {
 
     @Test
     void hashesTheRawBitsOfNumbers() throws Exception {
-        assertEquals(2432076693195725619L, hash(code -> code.ldc(Float.intBitsToFloat(0x7fc00123))
-                .ldc(Double.longBitsToDouble(0xfff8000000000456L))
-                .ldc(-0f)
-                .ldc(Long.MIN_VALUE)
-                .return_()));
+        assertEquals(
+                2432076693195725619L,
+                hash(code -> code.ldc(Float.intBitsToFloat(0x7fc00123))
+                        .ldc(Double.longBitsToDouble(0xfff8000000000456L))
+                        .ldc(-0f)
+                        .ldc(Long.MIN_VALUE)
+                        .return_()));
     }
 
     @Test
@@ -127,8 +129,10 @@ class NormalizedClassTest {
     /** Returns a class file with one method. Its version needs no stack maps. */
     private static byte[] file(Consumer<MethodBuilder> method) {
         return java.lang.classfile.ClassFile.of(StackMapsOption.DROP_STACK_MAPS)
-                .build(SAMPLE, type -> type.withVersion(JAVA_5, 0)
-                        .withMethod("run", MethodTypeDesc.of(CD_void, CD_int), ACC_STATIC, method));
+                .build(
+                        SAMPLE,
+                        type -> type.withVersion(JAVA_5, 0)
+                                .withMethod("run", MethodTypeDesc.of(CD_void, CD_int), ACC_STATIC, method));
     }
 
     private static byte[] replace(byte[] file, String hex, String replacement) {

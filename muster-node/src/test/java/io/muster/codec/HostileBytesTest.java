@@ -186,9 +186,9 @@ class HostileBytesTest {
             out.string("io.muster.codec.HostileBytesTest$Trap");
             out.map(0);
         });
-        MalformedValueException e =
-                assertThrows(MalformedValueException.class, () -> Samples.codec(Samples.Figure.class)
-                        .decode(bytes));
+        MalformedValueException e = assertThrows(
+                MalformedValueException.class,
+                () -> Samples.codec(Samples.Figure.class).decode(bytes));
         assertTrue(e.getMessage() != null && e.getMessage().contains("does not permit"), e.getMessage());
         FailureCodec failures = new Codecs(List.of()).failures(List.of(), "x");
         byte[] failure = bytes(out -> {

@@ -68,8 +68,10 @@ final class RandomValues {
     Everything everything() {
         EnumMap<Color, Set<BigInteger>> byColor = new EnumMap<>(Color.class);
         for (Color color : some(this::color)) {
-            byColor.put(color, new HashSet<>(some(() -> BigInteger.valueOf(random.nextLong())
-                    .pow(3))));
+            byColor.put(
+                    color,
+                    new HashSet<>(
+                            some(() -> BigInteger.valueOf(random.nextLong()).pow(3))));
         }
         return new Everything(
                 random.nextInt() >> random.nextInt(32),

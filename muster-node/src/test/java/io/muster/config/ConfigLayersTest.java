@@ -33,11 +33,12 @@ class ConfigLayersTest {
         // Each round removes the classes that use none of the remaining ones.
         for (int round = code.size(); round > 0; round--) {
             Set<String> names = Set.copyOf(code.keySet());
-            code.entrySet().removeIf(file -> names.stream()
-                    .noneMatch(other -> !other.equals(file.getKey())
-                            && Pattern.compile("\\b" + other + "\\b")
-                                    .matcher(file.getValue())
-                                    .find()));
+            code.entrySet()
+                    .removeIf(file -> names.stream()
+                            .noneMatch(other -> !other.equals(file.getKey())
+                                    && Pattern.compile("\\b" + other + "\\b")
+                                            .matcher(file.getValue())
+                                            .find()));
         }
         assertEquals(Set.of(), code.keySet(), "classes in or above a cycle");
     }

@@ -46,21 +46,20 @@ class ConfigSpellingTest {
 
     /** Reads a key together with those that it needs. */
     private static MusterConfig readWithCompanions(ConfigKeys.Key key, String value) {
-        Map<String, String> keys =
-                switch (key.name()) {
-                    case "muster.auth.secondary-secret" -> Map.of("muster.auth.secret", sample(key));
-                    case "muster.tls.certificate", "muster.tls.key", "muster.tls.ca", "muster.tls.password" ->
-                        Map.of("muster.tls.certificate", "c", "muster.tls.key", "k", "muster.tls.ca", "a");
-                    case "muster.backup.cron" -> Map.of("muster.backup.directory", "b");
-                    case "muster.discovery.srv", "muster.discovery.srv-server" ->
-                        Map.of("muster.discovery.srv", "s", "muster.node.id", "n1");
-                    case "muster.discovery.multicast", "muster.discovery.multicast-interface" ->
-                        Map.of("muster.discovery.multicast", "239.255.77.77", "muster.node.id", "n1");
-                    case String name
-                    when name.startsWith("muster.auth.jwt.") ->
-                        Map.of("muster.auth.jwt.token-file", "t", "muster.auth.jwt.keys-file", "k");
-                    default -> Map.<String, String>of();
-                };
+        Map<String, String> keys = switch (key.name()) {
+            case "muster.auth.secondary-secret" -> Map.of("muster.auth.secret", sample(key));
+            case "muster.tls.certificate", "muster.tls.key", "muster.tls.ca", "muster.tls.password" ->
+                Map.of("muster.tls.certificate", "c", "muster.tls.key", "k", "muster.tls.ca", "a");
+            case "muster.backup.cron" -> Map.of("muster.backup.directory", "b");
+            case "muster.discovery.srv", "muster.discovery.srv-server" ->
+                Map.of("muster.discovery.srv", "s", "muster.node.id", "n1");
+            case "muster.discovery.multicast", "muster.discovery.multicast-interface" ->
+                Map.of("muster.discovery.multicast", "239.255.77.77", "muster.node.id", "n1");
+            case String name
+            when name.startsWith("muster.auth.jwt.") ->
+                Map.of("muster.auth.jwt.token-file", "t", "muster.auth.jwt.keys-file", "k");
+            default -> Map.<String, String>of();
+        };
         return keys.isEmpty()
                 ? read(key.name(), value).orThrow()
                 : MusterConfig.read(name -> name.equals(key.name()) ? value : keys.get(name), keys.keySet())

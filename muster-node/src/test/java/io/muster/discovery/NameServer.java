@@ -77,13 +77,11 @@ final class NameServer implements AutoCloseable {
     /** Turns a query, which ends with its type and class, into the response. */
     private void answer(ByteBuffer message, int limit) {
         short type = message.getShort(message.position() - 4);
-        List<byte[]> records =
-                switch (type) {
-                    case A -> List.of(new byte[] {127, 0, 0, 1});
-                    case SRV ->
-                        ports.stream().limit(limit).map(NameServer::service).toList();
-                    default -> List.of();
-                };
+        List<byte[]> records = switch (type) {
+            case A -> List.of(new byte[] {127, 0, 0, 1});
+            case SRV -> ports.stream().limit(limit).map(NameServer::service).toList();
+            default -> List.of();
+        };
         message.putShort(2, (short) (records.isEmpty() ? 0x8583 : 0x8580)).putShort(6, (short) records.size());
         for (byte[] data : records) {
             message.putShort((short) (0xC000 | HEADER_BYTES))

@@ -62,26 +62,24 @@ final class LogModel {
         for (Write write : unit) {
             State old = of(write.group());
             List<Entry> entries = new ArrayList<>(old.entries);
-            State next =
-                    switch (write) {
-                        case Write.Append append -> {
-                            entries.addAll(append.entries());
-                            yield new State(old.hardState, old.base, entries);
-                        }
-                        case Write.SaveHardState save -> new State(save.state(), old.base, entries);
-                        case Write.TruncateSuffix truncate -> {
-                            entries.removeIf(entry -> entry.index() >= truncate.from());
-                            yield new State(old.hardState, old.base, entries);
-                        }
-                        case Write.CompactPrefix compact -> {
-                            EntryId base = compact.base();
-                            boolean same = base.equals(old.base)
-                                    || entries.stream()
-                                            .anyMatch(entry -> entry.id().equals(base));
-                            entries.removeIf(entry -> !same || entry.index() <= base.index());
-                            yield new State(old.hardState, base, entries);
-                        }
-                    };
+            State next = switch (write) {
+                case Write.Append append -> {
+                    entries.addAll(append.entries());
+                    yield new State(old.hardState, old.base, entries);
+                }
+                case Write.SaveHardState save -> new State(save.state(), old.base, entries);
+                case Write.TruncateSuffix truncate -> {
+                    entries.removeIf(entry -> entry.index() >= truncate.from());
+                    yield new State(old.hardState, old.base, entries);
+                }
+                case Write.CompactPrefix compact -> {
+                    EntryId base = compact.base();
+                    boolean same = base.equals(old.base)
+                            || entries.stream().anyMatch(entry -> entry.id().equals(base));
+                    entries.removeIf(entry -> !same || entry.index() <= base.index());
+                    yield new State(old.hardState, base, entries);
+                }
+            };
             groups.put(write.group(), next);
         }
         return this;

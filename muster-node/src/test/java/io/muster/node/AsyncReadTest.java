@@ -28,12 +28,16 @@ class AsyncReadTest extends WithCluster {
             leader.write("line");
             assertEquals(
                     i,
-                    group.readAsync(Consistency.LINEARIZABLE, Cluster.TIMEOUT, () -> follower.local()
-                                    .size())
+                    group.readAsync(
+                                    Consistency.LINEARIZABLE,
+                                    Cluster.TIMEOUT,
+                                    () -> follower.local().size())
                             .join());
         }
-        assertTrue(group.readAsync(Consistency.LOCAL, Cluster.TIMEOUT, () -> Thread.currentThread()
-                        .isVirtual())
+        assertTrue(group.readAsync(
+                        Consistency.LOCAL,
+                        Cluster.TIMEOUT,
+                        () -> Thread.currentThread().isVirtual())
                 .join());
 
         RuntimeException own = new IllegalStateException("of the query");

@@ -160,13 +160,15 @@ final class BackupTest {
     }
 
     private void awaitThreeVoters(String group) {
-        Await.until("three voters in " + group, () -> nodes.stream()
-                .allMatch(node -> node.groups().contains(group)
-                        && node.glance(group).ready()
-                        && node.glance(group).members().stream()
-                                        .filter(member -> member.role() == Member.Role.VOTER)
-                                        .count()
-                                == 3));
+        Await.until(
+                "three voters in " + group,
+                () -> nodes.stream()
+                        .allMatch(node -> node.groups().contains(group)
+                                && node.glance(group).ready()
+                                && node.glance(group).members().stream()
+                                                .filter(member -> member.role() == Member.Role.VOTER)
+                                                .count()
+                                        == 3));
     }
 
     private static void assertFails(BackupException.Reason reason, String text, Executable call) {
@@ -329,8 +331,9 @@ final class BackupTest {
 
     /** Asserts that the three nodes form one cluster whose state contains the money transfer from the backup. */
     private void assertRestored() {
-        Await.until("all have a cluster", () -> nodes.stream()
-                .allMatch(node -> node.glance("default").ready()));
+        Await.until(
+                "all have a cluster",
+                () -> nodes.stream().allMatch(node -> node.glance("default").ready()));
         awaitThreeVoters("default");
         long expected = 2;
         for (MusterNode node : nodes) {
@@ -439,8 +442,9 @@ final class BackupTest {
         for (int number = 3; number > 0; number--) {
             start(member("new", number).property("muster.bootstrap.join", "true"));
         }
-        Await.until("all have a cluster", () -> nodes.stream()
-                .allMatch(node -> node.glance("default").ready()));
+        Await.until(
+                "all have a cluster",
+                () -> nodes.stream().allMatch(node -> node.glance("default").ready()));
         awaitThreeVoters("default");
         assertEquals(2, transfer(nodes.getFirst(), "default", 2));
     }
@@ -458,8 +462,10 @@ final class BackupTest {
         transfer(node, "default", 4);
         Bank bank = node.group("default").machine(Bank.class);
         bank.saveFails = true;
-        assertFails(BackupException.Reason.FAILED, "planted", () -> node.administration()
-                .backup(backups, 1, TIMEOUT));
+        assertFails(
+                BackupException.Reason.FAILED,
+                "planted",
+                () -> node.administration().backup(backups, 1, TIMEOUT));
         try (Stream<Path> files = Files.list(backups)) {
             assertEquals(
                     List.of(foreign, written.get(1), written.get(2)),
@@ -476,8 +482,10 @@ final class BackupTest {
     void backupFailsBeforeWritingIfAGroupDoesNotSupportSnapshots() {
         MusterNode node = start(alone("source").handler("raw", (command, context) -> command));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        assertFails(BackupException.Reason.REFUSED, "group 'raw'", () -> node.administration()
-                .backup(out, TIMEOUT));
+        assertFails(
+                BackupException.Reason.REFUSED,
+                "group 'raw'",
+                () -> node.administration().backup(out, TIMEOUT));
         assertEquals(0, out.size());
     }
 }

@@ -112,9 +112,11 @@ class ClientNodeTest {
             assertTrue(one.id().startsWith("web~"), one.id());
             assertNotEquals(one.id(), two.id());
         }
-        String message = assertThrows(DeploymentRejectedException.class, () -> MusterNode.builder()
-                        .property("muster.role", "client")
-                        .start())
+        String message = assertThrows(
+                        DeploymentRejectedException.class,
+                        () -> MusterNode.builder()
+                                .property("muster.role", "client")
+                                .start())
                 .getMessage();
         assertTrue(message.contains("a client needs members to call"), message);
     }

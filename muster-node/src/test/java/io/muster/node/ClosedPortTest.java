@@ -131,10 +131,13 @@ class ClosedPortTest {
     @Test
     void aRemoteMemberCannotBeAdded() {
         try (Cluster cluster = Cluster.started(directory, 1)) {
-            assertRefused(MembershipException.class, "'n2' is at", () -> cluster.leader()
-                    .node()
-                    .administration()
-                    .change(List.of(MemberChange.addLearner("n2", far(cluster, 0, 0))), Cluster.TIMEOUT));
+            assertRefused(
+                    MembershipException.class,
+                    "'n2' is at",
+                    () -> cluster.leader()
+                            .node()
+                            .administration()
+                            .change(List.of(MemberChange.addLearner("n2", far(cluster, 0, 0))), Cluster.TIMEOUT));
         }
     }
 

@@ -28,8 +28,12 @@ class NodeInternalsTest extends WithCluster {
         String group = node.groups().getFirst();
         NodeInternals port = NodeInternals.of(node.host());
         assertSame(port, NodeInternals.of(node.telemetry()));
-        assertEquals(Phase.STARTING, assertThrows(NotReadyException.class, port::replicas).phase());
-        assertEquals(Phase.STARTING, assertThrows(NotReadyException.class, port::erasure).phase());
+        assertEquals(
+                Phase.STARTING,
+                assertThrows(NotReadyException.class, port::replicas).phase());
+        assertEquals(
+                Phase.STARTING,
+                assertThrows(NotReadyException.class, port::erasure).phase());
         assertEquals(0, port.keyBytes(group));
         assertFalse(port.isUpgraded());
 

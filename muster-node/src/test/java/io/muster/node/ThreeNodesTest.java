@@ -178,9 +178,11 @@ class ThreeNodesTest extends WithCluster {
         }
         assertThrows(NoQuorumException.class, () -> leader.write("definite", WriteOptions.of(Duration.ofMillis(500))));
         definite.add("definite");
-        assertThrows(MusterException.class, () -> leader.node()
-                .group(Cluster.GROUP)
-                .read(io.muster.Consistency.LINEARIZABLE, SHORT, leader.journal()::lines));
+        assertThrows(
+                MusterException.class,
+                () -> leader.node()
+                        .group(Cluster.GROUP)
+                        .read(io.muster.Consistency.LINEARIZABLE, SHORT, leader.journal()::lines));
         assertEquals(List.of("before"), leader.local());
         Await.until("not ready", () -> leader.status().reason() != null);
         assertTrue(
@@ -189,8 +191,9 @@ class ThreeNodesTest extends WithCluster {
 
         cluster.start(cluster.indexOf(others.get(0)));
         cluster.start(cluster.indexOf(others.get(1)));
-        Await.until("ready again", () -> cluster.running().stream()
-                .allMatch(m -> m.status().ready()));
+        Await.until(
+                "ready again",
+                () -> cluster.running().stream().allMatch(m -> m.status().ready()));
         leader.write("after");
         cluster.converge();
         List<String> lines = leader.read();
@@ -211,9 +214,11 @@ class ThreeNodesTest extends WithCluster {
         assertTrue(next.leadingTerm() > term);
         assertEquals(2, next.write("majority"));
         Await.until("the old one leads no more", () -> old.leadingTerm() == 0);
-        assertThrows(MusterException.class, () -> old.node()
-                .group(Cluster.GROUP)
-                .read(io.muster.Consistency.LINEARIZABLE, SHORT, old.journal()::lines));
+        assertThrows(
+                MusterException.class,
+                () -> old.node()
+                        .group(Cluster.GROUP)
+                        .read(io.muster.Consistency.LINEARIZABLE, SHORT, old.journal()::lines));
         long termNow = next.leadingTerm();
         old.gate().cut = false;
         cluster.converge();

@@ -119,8 +119,9 @@ class WriteCostTest extends WithCluster {
         for (CompletableFuture<?> call : calls) {
             call.join();
         }
-        Await.until("all have applied", () -> cluster.running().stream()
-                .allMatch(each -> each.status().appliedIndex() >= end));
+        Await.until(
+                "all have applied",
+                () -> cluster.running().stream().allMatch(each -> each.status().appliedIndex() >= end));
         return threads.getTotalThreadAllocatedBytes() - before - (threads.getCurrentThreadAllocatedBytes() - submitted);
     }
 }

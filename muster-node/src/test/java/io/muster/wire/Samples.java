@@ -158,34 +158,18 @@ public final class Samples {
                 "hello-passport",
                 hello(
                         FrameKind.HELLO,
-                        new HandshakeInfo(
-                                -5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any, 0)));
+                        new HandshakeInfo(-5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any, 0)));
         all.put(
                 "hello-named",
                 hello(
                         FrameKind.HELLO,
-                        new HandshakeInfo(
-                                9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any, 0)));
+                        new HandshakeInfo(9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any, 0)));
         all.put(
                 "hello-voter",
                 hello(
                         FrameKind.HELLO_OK,
                         new HandshakeInfo(
-                                9,
-                                4,
-                                "h1:9993",
-                                2,
-                                none,
-                                0,
-                                true,
-                                List.of("h2:1"),
-                                3,
-                                false,
-                                0,
-                                no,
-                                first,
-                                any,
-                                0)));
+                                9, 4, "h1:9993", 2, none, 0, true, List.of("h2:1"), 3, false, 0, no, first, any, 0)));
         all.putAll(hellosOfLaterVersions());
         return all;
     }

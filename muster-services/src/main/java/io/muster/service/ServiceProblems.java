@@ -35,17 +35,20 @@ record ServiceProblems(Services services, boolean schedulesBackups) {
     }
 
     private void findTasks(Findings findings) {
-        if (services.runs(Service.LOCKS) && !NodeInternals.of(services.node()).pause().isPaused()) {
-            findings.add("tasks", () -> services.tasks().notRunning().stream()
-                    .map(task -> kindOf(task)
-                            .inCluster(
-                                    task.kind().name().toLowerCase(Locale.ROOT) + " " + task.name(),
-                                    task.state() == TaskStatus.State.FAILING
-                                            ? "it has failed, and waits for its next start"
-                                            : "no node is a candidate for it",
-                                    1,
-                                    ""))
-                    .toList());
+        if (services.runs(Service.LOCKS)
+                && !NodeInternals.of(services.node()).pause().isPaused()) {
+            findings.add(
+                    "tasks",
+                    () -> services.tasks().notRunning().stream()
+                            .map(task -> kindOf(task)
+                                    .inCluster(
+                                            task.kind().name().toLowerCase(Locale.ROOT) + " " + task.name(),
+                                            task.state() == TaskStatus.State.FAILING
+                                                    ? "it has failed, and waits for its next start"
+                                                    : "no node is a candidate for it",
+                                            1,
+                                            ""))
+                            .toList());
         }
         if (schedulesBackups) {
             findings.add("backups", () -> BackupSchedule.problems(services.schedules()));

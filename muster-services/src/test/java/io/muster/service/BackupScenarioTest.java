@@ -227,13 +227,16 @@ class BackupScenarioTest {
     }
 
     private static void awaitThreeVoters(SimNodes sim) {
-        sim.runUntil("three voters", TIMEOUT, () -> sim.ids().stream()
-                .map(id -> sim.node(id).glance("default"))
-                .allMatch(status -> status.ready()
-                        && status.members().stream()
-                                        .filter(member -> member.role() == Member.Role.VOTER)
-                                        .count()
-                                == 3));
+        sim.runUntil(
+                "three voters",
+                TIMEOUT,
+                () -> sim.ids().stream()
+                        .map(id -> sim.node(id).glance("default"))
+                        .allMatch(status -> status.ready()
+                                && status.members().stream()
+                                                .filter(member -> member.role() == Member.Role.VOTER)
+                                                .count()
+                                        == 3));
         sim.runFor(Duration.ofSeconds(1));
     }
 

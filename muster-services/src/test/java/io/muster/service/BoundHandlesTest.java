@@ -82,9 +82,11 @@ class BoundHandlesTest extends WorkFixture {
     @Test
     void aHandleFollowsContinueAsNewAndARestart() throws Exception {
         start(8);
-        cluster.sim().ids().forEach(id -> cluster.on(id)
-                .workflowRegistry()
-                .register(Loop.class, WorkflowOptions.named("loop"), Loop::new));
+        cluster.sim()
+                .ids()
+                .forEach(id -> cluster.on(id)
+                        .workflowRegistry()
+                        .register(Loop.class, WorkflowOptions.named("loop"), Loop::new));
         WorkflowHandle<String> first = node().workflows().start(Loop.class, "k", 2);
         run(2);
         first.terminate("again");

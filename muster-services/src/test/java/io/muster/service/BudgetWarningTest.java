@@ -41,7 +41,8 @@ class BudgetWarningTest {
                 cluster.on("n1").workflows().start(Failing.class, "w" + minute, "x".repeat(500));
                 // The results of other keys would shrink in time.
                 String key = "k".repeat(50) + minute;
-                AcceptedWork.run(null, () -> cluster.on("n1").collections().counter("c").add(1, key));
+                AcceptedWork.run(
+                        null, () -> cluster.on("n1").collections().counter("c").add(1, key));
                 cluster.sim().runFor(Duration.ofSeconds(1));
                 cluster.sim().jump(Duration.ofMinutes(1));
                 cluster.sim().runFor(Duration.ofSeconds(2));

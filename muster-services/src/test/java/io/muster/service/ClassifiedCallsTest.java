@@ -270,8 +270,10 @@ class ClassifiedCallsTest extends KeyedFixture {
     }
 
     private void expiringEntries() {
-        call(Role.KEYED, "ReplicatedMap.increment/3", () -> data().map("counts", String.class, Long.class)
-                .increment("a", 1, DAY));
+        call(
+                Role.KEYED,
+                "ReplicatedMap.increment/3",
+                () -> data().map("counts", String.class, Long.class).increment("a", 1, DAY));
         call(Role.EXEMPT, "ReplicatedMap.get/3", () -> map().get("d", k -> NEW, DAY));
         call(Role.REFUSED, "ReplicatedMap.merge/4", () -> map().merge("a", NEW, (one, other) -> NEW, DAY));
     }
@@ -298,8 +300,10 @@ class ClassifiedCallsTest extends KeyedFixture {
         call(Role.REFUSED, "ReplicatedMap.merge/3", () -> map().merge("a", NEW, (a, b) -> b));
         action(Role.REFUSED, "ReplicatedMap.replaceAll/1", () -> map().replaceAll((k, v) -> NEW));
         call(Role.REFUSED, "ReplicatedMap.values/0", () -> map().values().remove(OLD));
-        call(Role.REFUSED, "ReplicatedMap.entrySet/0", () -> map().entrySet()
-                .removeAll(Map.of("a", OLD).entrySet()));
+        call(
+                Role.REFUSED,
+                "ReplicatedMap.entrySet/0",
+                () -> map().entrySet().removeAll(Map.of("a", OLD).entrySet()));
         call(Role.EXEMPT, "ReplicatedMap.computeIfAbsent/2", () -> map().computeIfAbsent("c", k -> NEW));
         call(Role.KEYED, "ReplicatedSet.add/1", () -> set().add("c"));
         call(Role.KEYED, "ReplicatedSet.add/2", () -> set().add("c", DAY));
@@ -330,8 +334,10 @@ class ClassifiedCallsTest extends KeyedFixture {
         call(Role.REFUSED, "ReplicatedList.removeIf/1", () -> list().removeIf(any -> true));
         action(Role.REFUSED, "ReplicatedList.replaceAll/1", () -> list().replaceAll(any -> "c"));
         action(Role.REFUSED, "ReplicatedList.sort/1", () -> list().sort(null));
-        action(Role.REFUSED, "ReplicatedList.subList/2", () -> list().subList(0, 2)
-                .clear());
+        action(
+                Role.REFUSED,
+                "ReplicatedList.subList/2",
+                () -> list().subList(0, 2).clear());
     }
 
     private void otherCollections() {
@@ -362,14 +368,20 @@ class ClassifiedCallsTest extends KeyedFixture {
         call(Role.KEYED, "ReplicatedRef.clear/0", () -> ref().clear());
         call(Role.KEYED, "ReplicatedRef.compareAndSet/2", () -> ref().compareAndSet("a", "c"));
         call(Role.REFUSED, "ReplicatedRef.update/1", () -> ref().update(any -> "c"));
-        call(Role.KEYED, "ReplicatedOnce.set/1", () -> data().once("once", String.class)
-                .set("c"));
-        call(Role.KEYED, "ClusterLatch.trySetCount/1", () -> data().latch("latch")
-                .trySetCount(9));
+        call(
+                Role.KEYED,
+                "ReplicatedOnce.set/1",
+                () -> data().once("once", String.class).set("c"));
+        call(
+                Role.KEYED,
+                "ClusterLatch.trySetCount/1",
+                () -> data().latch("latch").trySetCount(9));
         call(Role.KEYED, "ClusterLatch.countDown/0", () -> data().latch("latch").countDown());
         call(Role.KEYED, "ClusterLatch.countDown/1", () -> data().latch("latch").countDown("party"));
-        call(Role.REFUSED, "ClusterBarrier.await/3", () -> data().barrier("barrier")
-                .await("party", 1, DAY));
+        call(
+                Role.REFUSED,
+                "ClusterBarrier.await/3",
+                () -> data().barrier("barrier").await("party", 1, DAY));
         call(Role.EXEMPT, "IdSequence.next/0", () -> data().idSequence("ids").next());
         call(Role.EXEMPT, "IdSequence.next/1", () -> data().idSequence("ids").next(2));
         action(Role.KEYED, "ReplicatedCollections.delete/1", () -> data().delete("map"));
@@ -392,18 +404,22 @@ class ClassifiedCallsTest extends KeyedFixture {
                 Role.EXEMPT,
                 "ClusterLock.tryAcquire/0",
                 () -> on().locks().lock("lock").tryAcquire().orElseThrow().close());
-        call(Role.EXEMPT, "RateLimiter.tryAcquire/0", () -> on().locks()
-                .rateLimiter("rate", Rate.parse("99/s"))
-                .tryAcquire());
-        call(Role.EXEMPT, "RateLimiter.tryAcquire/1", () -> on().locks()
-                .rateLimiter("rate", Rate.parse("99/s"))
-                .tryAcquire(1));
-        action(Role.EXEMPT, "RateLimiter.acquire/1", () -> on().locks()
-                .rateLimiter("rate", Rate.parse("99/s"))
-                .acquire(DAY));
-        action(Role.EXEMPT, "RateLimiter.acquire/2", () -> on().locks()
-                .rateLimiter("rate", Rate.parse("99/s"))
-                .acquire(1, DAY));
+        call(
+                Role.EXEMPT,
+                "RateLimiter.tryAcquire/0",
+                () -> on().locks().rateLimiter("rate", Rate.parse("99/s")).tryAcquire());
+        call(
+                Role.EXEMPT,
+                "RateLimiter.tryAcquire/1",
+                () -> on().locks().rateLimiter("rate", Rate.parse("99/s")).tryAcquire(1));
+        action(
+                Role.EXEMPT,
+                "RateLimiter.acquire/1",
+                () -> on().locks().rateLimiter("rate", Rate.parse("99/s")).acquire(DAY));
+        action(
+                Role.EXEMPT,
+                "RateLimiter.acquire/2",
+                () -> on().locks().rateLimiter("rate", Rate.parse("99/s")).acquire(1, DAY));
         call(Role.KEYED, "DurableTopic.publish/1", () -> topic(node, "t").publish("m"));
         call(Role.KEYED, "DurableTopic.publishAll/1", () -> topic(node, "t").publishAll(List.of("m")));
         action(Role.KEYED, "DurableTopic.retain/1", () -> topic(node, "t").retain(Retention.DEFAULT));
@@ -429,21 +445,26 @@ class ClassifiedCallsTest extends KeyedFixture {
         call(Role.KEYED, "ClusterEntities.requeue/1", () -> on().entities().requeue(delayed));
         call(Role.KEYED, "ClusterEntities.drop/1", () -> on().entities().drop(delayed));
         call(Role.KEYED, "ClusterEntities.drop/2", () -> on().entities().drop(delayed, StoredMessage.State.DEAD));
-        call(Role.REFUSED, "ClusterEntities.deleteState/2", () -> on().entities()
-                .deleteState("account", "a"));
+        call(
+                Role.REFUSED,
+                "ClusterEntities.deleteState/2",
+                () -> on().entities().deleteState("account", "a"));
     }
 
     private void jobsAndWorkflows() {
-        call(Role.KEYED, "Jobs.enqueue/2", () -> on().jobs()
-                .enqueue(Mail::send, "a")
-                .key());
+        call(
+                Role.KEYED,
+                "Jobs.enqueue/2",
+                () -> on().jobs().enqueue(Mail::send, "a").key());
         call(Role.KEYED, "JobType.enqueue/1", () -> job(node).enqueue("b").key());
-        call(Role.KEYED, "JobType.enqueue/3", () -> job(node)
-                .enqueue(null, "c", PLAIN)
-                .key());
-        call(Role.KEYED, "JobType.reschedule/3", () -> job(node)
-                .reschedule("j", "d", PLAIN.withDelay(DAY))
-                .runId());
+        call(
+                Role.KEYED,
+                "JobType.enqueue/3",
+                () -> job(node).enqueue(null, "c", PLAIN).key());
+        call(
+                Role.KEYED,
+                "JobType.reschedule/3",
+                () -> job(node).reschedule("j", "d", PLAIN.withDelay(DAY)).runId());
         call(Role.KEYED, "JobType.cancel/1", () -> job(node).cancel("j"));
         call(Role.REFUSED, "JobType.enqueueAll/1", () -> job(node).enqueueAll(List.of("e")));
         call(Role.REFUSED, "JobType.enqueueAll/3", () -> job(node).enqueueAll(List.of("e"), any -> null, any -> PLAIN));
@@ -453,20 +474,34 @@ class ClassifiedCallsTest extends KeyedFixture {
         call(Role.EXEMPT, "Workflows.start/4", () -> on().workflows().start(Desk.class, "w", "open", PLAIN));
         call(Role.EXEMPT, "Workflows.execute/4", () -> on().workflows().execute(Desk.class, "done", "done", DAY));
         call(Role.EXEMPT, "Workflows.startAll/2", () -> on().workflows().startAll(Desk.class, Map.of("v", "done")));
-        call(Role.EXEMPT, "Workflows.startAll/3", () -> on().workflows()
-                .startAll(Desk.class, Map.of("v", "done"), PLAIN));
-        call(Role.KEYED, "Workflows.start/4", () -> on().workflows()
-                .start(Desk.class, "done", "done", REPLACING)
-                .runId());
-        call(Role.KEYED, "Workflows.signalWithStart/7", () -> on().workflows()
-                .signalWithStart(Desk.class, "s", "open", "note", "a", null, PLAIN)
-                .runId());
-        call(Role.REFUSED, "Workflows.startAll/3", () -> on().workflows()
-                .startAll(Desk.class, Map.of("v", "done"), REPLACING));
-        call(Role.REFUSED, "Workflows.applyToPage/3", () -> on().workflows()
-                .applyToPage(WorkflowSearch.Action.CANCEL, WorkflowSearch.ALL, false));
-        call(Role.REFUSED, "Workflows.applyToAll/4", () -> on().workflows()
-                .applyToAll(WorkflowSearch.Action.CANCEL, WorkflowSearch.ALL, false, any -> {}));
+        call(
+                Role.EXEMPT,
+                "Workflows.startAll/3",
+                () -> on().workflows().startAll(Desk.class, Map.of("v", "done"), PLAIN));
+        call(
+                Role.KEYED,
+                "Workflows.start/4",
+                () -> on().workflows()
+                        .start(Desk.class, "done", "done", REPLACING)
+                        .runId());
+        call(
+                Role.KEYED,
+                "Workflows.signalWithStart/7",
+                () -> on().workflows()
+                        .signalWithStart(Desk.class, "s", "open", "note", "a", null, PLAIN)
+                        .runId());
+        call(
+                Role.REFUSED,
+                "Workflows.startAll/3",
+                () -> on().workflows().startAll(Desk.class, Map.of("v", "done"), REPLACING));
+        call(
+                Role.REFUSED,
+                "Workflows.applyToPage/3",
+                () -> on().workflows().applyToPage(WorkflowSearch.Action.CANCEL, WorkflowSearch.ALL, false));
+        call(
+                Role.REFUSED,
+                "Workflows.applyToAll/4",
+                () -> on().workflows().applyToAll(WorkflowSearch.Action.CANCEL, WorkflowSearch.ALL, false, any -> {}));
         action(Role.EXEMPT, "WorkflowExecution.signal/3", () -> desk().signal("note", "a", "own"));
         call(Role.EXEMPT, "WorkflowExecution.request/5", () -> desk().request("ask", "a", Integer.class, "own", DAY));
         action(Role.KEYED, "WorkflowExecution.signal/2", () -> desk().signal("note", "a"));
@@ -484,18 +519,30 @@ class ClassifiedCallsTest extends KeyedFixture {
 
     private void schedulesAndOutbox() {
         call(Role.KEYED, "StoredSchedules.put/5", () -> on().storedSchedules().put("s", daily, job(node), "h", PLAIN));
-        action(Role.KEYED, "StoredSchedules.reschedule/2", () -> on().storedSchedules()
-                .reschedule("s", daily));
-        action(Role.KEYED, "StoredSchedules.pause/1", () -> on().storedSchedules()
-                .pause("s"));
-        action(Role.KEYED, "StoredSchedules.resume/1", () -> on().storedSchedules()
-                .resume("s"));
-        action(Role.KEYED, "StoredSchedules.backfill/3", () -> on().storedSchedules()
-                .backfill("s", Instant.ofEpochSecond(1), Instant.ofEpochSecond(2)));
-        action(Role.KEYED, "StoredSchedules.cancelBackfill/1", () -> on().storedSchedules()
-                .cancelBackfill("s"));
-        call(Role.KEYED, "StoredSchedules.delete/1", () -> on().storedSchedules()
-                .delete("s"));
+        action(
+                Role.KEYED,
+                "StoredSchedules.reschedule/2",
+                () -> on().storedSchedules().reschedule("s", daily));
+        action(
+                Role.KEYED,
+                "StoredSchedules.pause/1",
+                () -> on().storedSchedules().pause("s"));
+        action(
+                Role.KEYED,
+                "StoredSchedules.resume/1",
+                () -> on().storedSchedules().resume("s"));
+        action(
+                Role.KEYED,
+                "StoredSchedules.backfill/3",
+                () -> on().storedSchedules().backfill("s", Instant.ofEpochSecond(1), Instant.ofEpochSecond(2)));
+        action(
+                Role.KEYED,
+                "StoredSchedules.cancelBackfill/1",
+                () -> on().storedSchedules().cancelBackfill("s"));
+        call(
+                Role.KEYED,
+                "StoredSchedules.delete/1",
+                () -> on().storedSchedules().delete("s"));
         action(Role.REFUSED, "Queues.setLimits/2", () -> on().queues().setLimits("q", QueueLimits.NONE));
         action(Role.REFUSED, "Queues.resetLimits/1", () -> on().queues().resetLimits("q"));
         action(Role.REFUSED, "Queues.pause/1", () -> on().queues().pause("q"));
@@ -503,8 +550,10 @@ class ClassifiedCallsTest extends KeyedFixture {
         action(Role.REFUSED, "Queues.delete/1", () -> on().queues().delete("q"));
         action(Role.REFUSED, "ClusterSchedules.pause/1", () -> on().schedules().pause("s"));
         action(Role.REFUSED, "ClusterSchedules.resume/1", () -> on().schedules().resume("s"));
-        action(Role.REFUSED, "ClusterSchedules.trigger/1", () -> on().schedules()
-                .trigger("s"));
+        action(
+                Role.REFUSED,
+                "ClusterSchedules.trigger/1",
+                () -> on().schedules().trigger("s"));
         action(Role.REFUSED, "ClusterSchedules.delete/1", () -> on().schedules().delete("s"));
         call(Role.REFUSED, "Outbox.retry/1", () -> on().outbox().retry("id"));
         call(Role.REFUSED, "Outbox.drop/1", () -> on().outbox().drop("id"));

@@ -148,9 +148,12 @@ public abstract class ClientFixture {
     /** Returns the number of rows in each table of a group. */
     protected final String rows(String group) {
         String leader = sim.leader(group);
-        return sim.node(leader).group(group).read(Consistency.LINEARIZABLE, MINUTE, () -> handlers.get(leader)
-                .get(group)
-                .showState("rows.", 100));
+        return sim.node(leader)
+                .group(group)
+                .read(
+                        Consistency.LINEARIZABLE,
+                        MINUTE,
+                        () -> handlers.get(leader).get(group).showState("rows.", 100));
     }
 
     protected static void assertCode(String code, Executable call) {

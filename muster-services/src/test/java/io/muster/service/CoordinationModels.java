@@ -24,15 +24,13 @@ final class CoordinationModels {
         @Override
         public Step<List<Element>> step(List<Element> state, Action action) {
             List<Element> next = new ArrayList<>(state);
-            String answer =
-                    switch (action.verb()) {
-                        case "add" ->
-                            String.valueOf(
-                                    next.add(new Element(action.arguments().getFirst(), 0, false)));
-                        case "size" -> String.valueOf(next.size());
-                        case "take" -> take(next);
-                        default -> String.valueOf(settle(next, action));
-                    };
+            String answer = switch (action.verb()) {
+                case "add" ->
+                    String.valueOf(next.add(new Element(action.arguments().getFirst(), 0, false)));
+                case "size" -> String.valueOf(next.size());
+                case "take" -> take(next);
+                default -> String.valueOf(settle(next, action));
+            };
             return new Step<>(next, answer);
         }
 

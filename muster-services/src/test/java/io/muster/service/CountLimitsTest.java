@@ -208,8 +208,10 @@ class CountLimitsTest {
     @Test
     @Tag("deep")
     void aLargerHeapHoldsMoreLimiters() {
-        Services services = startLocks("2GiB", handler -> IntStream.range(0, 100_000)
-                .forEach(i -> apply(handler, new RateCommand.Reserve("old-" + i, 5, CENTURY, 1, 0))));
+        Services services = startLocks(
+                "2GiB",
+                handler -> IntStream.range(0, 100_000)
+                        .forEach(i -> apply(handler, new RateCommand.Reserve("old-" + i, 5, CENTURY, 1, 0))));
         assertEquals(List.of(), listed());
         Rate daily = new Rate(1, Duration.ofDays(1));
         for (int i = 0; i < 1100; i++) {

@@ -177,8 +177,9 @@ class FailureJobsTest {
     void theJobMustExistAndTakeTheSameArgument() {
         start(1);
         Services on = cluster.on("n1");
-        Function<String, String> refusal = name -> assertThrows(IllegalArgumentException.class, () -> on.jobs()
-                        .register(new Hooks(on), "count", JobOptions.DEFAULT.withOnFailure(name)))
+        Function<String, String> refusal = name -> assertThrows(
+                        IllegalArgumentException.class,
+                        () -> on.jobs().register(new Hooks(on), "count", JobOptions.DEFAULT.withOnFailure(name)))
                 .getMessage();
         assertTrue(refusal.apply("Hooks.count").contains("no other job has that name"));
         assertTrue(refusal.apply("notice").contains("takes java.lang.String, and would get java.lang.Integer"));

@@ -48,10 +48,10 @@ class FullHeapTest {
     private static final class Store implements HandlerTraits.Provider, WorkSource {
         long bytes;
 
-    @Override
-    public HandlerTraits traits() {
-        return HandlerTraits.NONE.with(this);
-    }
+        @Override
+        public HandlerTraits traits() {
+            return HandlerTraits.NONE.with(this);
+        }
 
         @Override
         public byte[] apply(byte[] command, ApplyContext context) {
@@ -221,8 +221,10 @@ class FullHeapTest {
                         counting[0] = false;
                         return (collected ? 30L : 48L) * MIB;
                     }));
-            sim.runUntil("a measurement", Duration.ofSeconds(60), () -> !measurements()
-                    .equals(before));
+            sim.runUntil(
+                    "a measurement",
+                    Duration.ofSeconds(60),
+                    () -> !measurements().equals(before));
             sim.runFor(Duration.ofSeconds(2));
             IntStream.range(0, 3)
                     .filter(at -> measurements().get(at) > before.get(at))

@@ -220,10 +220,12 @@ class HeapBudgetTest {
 
     /** Adds data until it is refused. The pauses slow the growth to a third of the heap in a second. */
     private void fill(int max, IntConsumer add) {
-        assertThrows(OverloadedException.class, () -> IntStream.range(0, max).forEach(i -> {
-            add.accept(i);
-            sim.runFor(Duration.ofMillis(20));
-        }));
+        assertThrows(
+                OverloadedException.class,
+                () -> IntStream.range(0, max).forEach(i -> {
+                    add.accept(i);
+                    sim.runFor(Duration.ofMillis(20));
+                }));
     }
 
     /** Requires a call to be refused until shortly before the time that its refusal names, and to pass at that time. */

@@ -166,8 +166,7 @@ class ListedLossesTest {
     void onlyAnEntryWithoutTheMarkDropsALargeEventAndThatIsListed() {
         AtomicReference<BacklogHandler> source = new AtomicReference<>();
         Map<String, BacklogHandler> sources = new HashMap<>();
-        List<ChangeFeed> feeds =
-                List.of(new ChangeFeed("events", String.class, MessageType.of(String.class)));
+        List<ChangeFeed> feeds = List.of(new ChangeFeed("events", String.class, MessageType.of(String.class)));
         // With placement, the cluster has a default group, whose handler the test replaces.
         cluster = new ServiceCluster(
                 1,
@@ -176,9 +175,9 @@ class ListedLossesTest {
                         ? source.updateAndGet(former -> new BacklogHandler(new Publisher(), feeds))
                         : handler,
                 on -> {
- sources.put(on.node().id(), source.get());
- on.unwrap(TopicModule.class).relay(MusterNode.DEFAULT_GROUP, source.get());
- },
+                    sources.put(on.node().id(), source.get());
+                    on.unwrap(TopicModule.class).relay(MusterNode.DEFAULT_GROUP, source.get());
+                },
                 Service.TOPICS);
         // The leader marks its entries although it has not heard the absent member.
         cluster.sim().ids().forEach(cluster.sim()::crash);

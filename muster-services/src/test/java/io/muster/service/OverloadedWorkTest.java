@@ -72,7 +72,10 @@ class OverloadedWorkTest {
         @Override
         public String fault(byte[] command) {
             if (limit != null && command[0] == 'b') {
-                throw (limit.equals(HEAP) ? RefusalKind.HEAP : limit.equals(LOAD) ? RefusalKind.LOAD : RefusalKind.OTHER).overload(limit, ofSeconds(1), null);
+                throw (limit.equals(HEAP)
+                                ? RefusalKind.HEAP
+                                : limit.equals(LOAD) ? RefusalKind.LOAD : RefusalKind.OTHER)
+                        .overload(limit, ofSeconds(1), null);
             }
             return null;
         }

@@ -137,8 +137,7 @@ class RequestKeyTest extends KeyedFixture {
     }
 
     private boolean holdsTopicKey(String key) throws Exception {
-        return NodeInternals.of(cluster.on("n1").node())
-                .holdsKey("muster-topics", keyed(key, RequestKey::first));
+        return NodeInternals.of(cluster.on("n1").node()).holdsKey("muster-topics", keyed(key, RequestKey::first));
     }
 
     @Test

@@ -51,8 +51,7 @@ class SharedGraceTest {
         if (on.node().id().equals("n1")) {
             on.singletons().register("janitor", context -> work.run("singleton"));
             var _ = on.topics().durable("orders", String.class).consume("audit", message -> work.run("consumer"));
-            var _ =
-                    on.topics().transientTopic("news", String.class).subscribe(message -> work.run("subscriber"));
+            var _ = on.topics().transientTopic("news", String.class).subscribe(message -> work.run("subscriber"));
         }
     }
 

@@ -257,8 +257,9 @@ class StuckWorkTest extends WorkFixture {
         JobOptions options = JobOptions.DEFAULT
                 .withName("report")
                 .withAttempts(ActivityOptions.DEFAULT.withTimeout(Duration.ofMinutes(5)));
-        cluster.sim().ids().stream().map(cluster::on).forEach(on -> on.jobs()
-                .register(new Report(new Work(on)), "print", options));
+        cluster.sim().ids().stream()
+                .map(cluster::on)
+                .forEach(on -> on.jobs().register(new Report(new Work(on)), "print", options));
         node().jobs().of(Report::print).enqueue(200);
         assertStuck(60);
         assertEquals(1, begun.size());

@@ -243,9 +243,11 @@ class WrongClockTest {
         clocks(HOUR.multipliedBy(3), 40);
         clocks(Duration.ZERO, 3);
         assertEquals(List.of("schedule report", "stored schedule sweep"), listed());
-        node().workflows().list(WorkflowQuery.ALL).executions().forEach(early -> node().workflows()
-                .execution(early.type(), early.key())
-                .delete());
+        node().workflows()
+                .list(WorkflowQuery.ALL)
+                .executions()
+                .forEach(early ->
+                        node().workflows().execution(early.type(), early.key()).delete());
 
         for (int expected : new int[] {2, 3, 3, 4}) {
             skip(HOUR);

@@ -69,10 +69,12 @@ record TemporalExecution(
 
     @Override
     public Optional<WorkflowEngine.Started> started() {
-        return executions.find(type, key).flatMap(found -> executions
-                .firstInput(found)
-                .map(input -> new WorkflowEngine.Started(
-                        found.origin().runId(), found.origin().firstRunId(), input)));
+        return executions
+                .find(type, key)
+                .flatMap(found -> executions
+                        .firstInput(found)
+                        .map(input -> new WorkflowEngine.Started(
+                                found.origin().runId(), found.origin().firstRunId(), input)));
     }
 
     @Override

@@ -29,9 +29,10 @@ record ReleasedWorkflow(Work work, Consumer<String> trace) implements WorkflowCo
     }
 
     static void register(WorkflowRegistry registry, Work activities, Consumer<String> trace) {
-        Work work = registry.activities(Work.class, activities, method -> ActivityOptions.DEFAULT
-                .withRetries(2)
-                .withBackoff(Backoff.CONSTANT, SHORT));
+        Work work = registry.activities(
+                Work.class,
+                activities,
+                method -> ActivityOptions.DEFAULT.withRetries(2).withBackoff(Backoff.CONSTANT, SHORT));
         registry.register(ReleasedWorkflow.class, WorkflowOptions.named(NAME), () -> new ReleasedWorkflow(work, trace));
     }
 
@@ -40,29 +41,27 @@ record ReleasedWorkflow(Work work, Consumer<String> trace) implements WorkflowCo
         wf.status(plan);
         wf.compensate(() -> trace.accept(work.run("undo first")));
         wf.compensate(() -> trace.accept(work.run("undo second")));
-        String result =
-                switch (plan) {
-                    case "retry" -> work.run("flaky");
-                    case "timers" -> {
-                        wf.sleep(SHORT);
-                        yield wf.receive("never", String.class, SHORT).orElse("no signal");
-                    }
-                    case "signals" ->
-                        wf.receive("go", String.class, LONG).orElseThrow() + wf.receive("note", Integer.class);
-                    case "children" -> wf.child(ReleasedWorkflow.class, "child").join();
-                    case "any" -> {
-                        Task<String> quick = wf.start(() -> work.run("quick"));
-                        yield wf.any(wf.timer(LONG), quick).equals(quick) ? quick.join() : "the timer";
-                    }
-                    case "cancel" -> work.run("before") + wf.receive("never", String.class);
-                    case "failure" -> throw new WorkflowFailure(work.run("declined"));
-                    case "continue" -> {
-                        wf.receive("go", String.class);
-                        yield wf.continueAsNew("continued");
-                    }
-                    case "continued" -> "note " + wf.receive("note", Integer.class);
-                    default -> work.run(plan);
-                };
+        String result = switch (plan) {
+            case "retry" -> work.run("flaky");
+            case "timers" -> {
+                wf.sleep(SHORT);
+                yield wf.receive("never", String.class, SHORT).orElse("no signal");
+            }
+            case "signals" -> wf.receive("go", String.class, LONG).orElseThrow() + wf.receive("note", Integer.class);
+            case "children" -> wf.child(ReleasedWorkflow.class, "child").join();
+            case "any" -> {
+                Task<String> quick = wf.start(() -> work.run("quick"));
+                yield wf.any(wf.timer(LONG), quick).equals(quick) ? quick.join() : "the timer";
+            }
+            case "cancel" -> work.run("before") + wf.receive("never", String.class);
+            case "failure" -> throw new WorkflowFailure(work.run("declined"));
+            case "continue" -> {
+                wf.receive("go", String.class);
+                yield wf.continueAsNew("continued");
+            }
+            case "continued" -> "note " + wf.receive("note", Integer.class);
+            default -> work.run(plan);
+        };
         trace.accept(result);
         return result;
     }

@@ -483,9 +483,11 @@ class TemporalEngineTest extends WorkflowEngineContract {
                         insert.execute("insert into ledger values (" + 10 / (activity.attempt() - 1) + ")");
                     }
                 };
-                Books books = services.workflowRegistry().activities(Books.class, code, name -> ActivityOptions.DEFAULT
-                        .withSql(true)
-                        .withRetries(1));
+                Books books = services.workflowRegistry()
+                        .activities(
+                                Books.class,
+                                code,
+                                name -> ActivityOptions.DEFAULT.withSql(true).withRetries(1));
                 services.workflowRegistry()
                         .register(Booking.class, WorkflowOptions.named("booking"), () -> new Booking(books));
                 var run = workflows.start(Booking.class, "k", "");

@@ -177,10 +177,13 @@ class TemporalOperationsTest {
                         details.steps().getLast().result(),
                         details.steps().getLast().answer()));
         WorkflowSearch search = WorkflowSearch.ALL.withAttribute("customer", 42).withState(WorkflowState.COMPLETED);
-        Await.until("the search finds it", LIMIT, () -> workflows.search(search).executions().stream()
-                .map(WorkflowInfo::key)
-                .toList()
-                .equals(List.of("asked")));
+        Await.until(
+                "the search finds it",
+                LIMIT,
+                () -> workflows.search(search).executions().stream()
+                        .map(WorkflowInfo::key)
+                        .toList()
+                        .equals(List.of("asked")));
         assertTrue(workflows.counts().stream().anyMatch(count -> count.state() == WorkflowState.COMPLETED));
     }
 

@@ -349,9 +349,11 @@ public final class Sim implements AutoCloseable {
      * have not diverged.
      */
     public void converge() {
-        await("equal logs on all running nodes; heal the network first", () -> world.groups().stream()
-                .allMatch(group ->
-                        SimQueries.converged(world.nodes(), world.groups().indexOf(group))));
+        await(
+                "equal logs on all running nodes; heal the network first",
+                () -> world.groups().stream()
+                        .allMatch(group -> SimQueries.converged(
+                                world.nodes(), world.groups().indexOf(group))));
         check();
     }
 

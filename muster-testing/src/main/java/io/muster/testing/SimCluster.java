@@ -154,8 +154,10 @@ public final class SimCluster {
 
     /** Waits at most {@code millis} until a node other than {@code old} considers itself leader, and returns it. */
     public SimNode leaderOtherThan(SimNode old, long millis) {
-        await("a leader other than " + old.name(), millis, () -> world.nodes().stream()
-                .anyMatch(node -> node != old && node.leads()));
+        await(
+                "a leader other than " + old.name(),
+                millis,
+                () -> world.nodes().stream().anyMatch(node -> node != old && node.leads()));
         return world.nodes().stream()
                 .filter(node -> node != old && node.leads())
                 .findFirst()
@@ -189,9 +191,12 @@ public final class SimCluster {
      * acknowledged write is lost, and that the operations of the simulated clients are linearizable.
      */
     public void converge() {
-        await("equal logs", 20_000, () -> new LogsConverge(
-                        List.of(up().stream().map(node -> node.view(0)).toList()))
-                .reached());
+        await(
+                "equal logs",
+                20_000,
+                () -> new LogsConverge(
+                                List.of(up().stream().map(node -> node.view(0)).toList()))
+                        .reached());
         DigestEqual digests = new DigestEqual();
         for (SimNode node : up()) {
             if (world.options().isWitness(node)) {

@@ -138,8 +138,10 @@ public final class SimNodes implements AutoCloseable {
      */
     public String leader(String group) {
         SimQueries queries = new SimQueries(world);
-        runUntil("a leader of group " + group, TIMEOUT, () -> !queries.leaders(group, this::node)
-                .isEmpty());
+        runUntil(
+                "a leader of group " + group,
+                TIMEOUT,
+                () -> !queries.leaders(group, this::node).isEmpty());
         return queries.leaders(group, this::node).getFirst();
     }
 

@@ -48,12 +48,11 @@ class FailpointScenarioTest {
             SimNode leader = cluster.leader();
             SimNode receiver = cluster.otherThan(leader);
             SimNode giver = cluster.otherThan(leader, receiver);
-            SimNode stops =
-                    switch (part) {
-                        case LEADER -> leader;
-                        case GIVER -> giver;
-                        case RECEIVER -> receiver;
-                    };
+            SimNode stops = switch (part) {
+                case LEADER -> leader;
+                case GIVER -> giver;
+                case RECEIVER -> receiver;
+            };
             SimNode stays = stops == leader ? giver : leader;
             cluster.isolate(receiver);
             write(cluster, caller, leader, 40);

@@ -68,9 +68,10 @@ class LeaderBalanceTest {
     @Test
     void aNodeThatWasAskedToStepDownInAllGroupsIsNotMadeLeaderAgain() {
         try (SimNodes sim = afterRestart("true")) {
-            GROUPS.stream().filter(sim.node("n1")::isLeader).toList().forEach(group -> sim.node("n1")
-                    .administration()
-                    .stepDown(group, Duration.ofSeconds(10)));
+            GROUPS.stream()
+                    .filter(sim.node("n1")::isLeader)
+                    .toList()
+                    .forEach(group -> sim.node("n1").administration().stepDown(group, Duration.ofSeconds(10)));
             sim.runFor(Duration.ofSeconds(30));
             assertEquals(0, led(sim, "n1"));
         }

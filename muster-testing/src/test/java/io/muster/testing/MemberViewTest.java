@@ -72,8 +72,10 @@ final class MemberViewTest {
         label("n2", "gpu");
         assertFalse(seenByN1("n2").hasLabel("gpu"));
         sim.heal();
-        sim.runUntil("the label arrives", Duration.ofSeconds(10), () -> seenByN1("n2")
-                .hasLabel("gpu"));
+        sim.runUntil(
+                "the label arrives",
+                Duration.ofSeconds(10),
+                () -> seenByN1("n2").hasLabel("gpu"));
     }
 
     @Test

@@ -93,8 +93,9 @@ class ReadScenarioTest {
         cluster.await("a lease", 1_000, lease::answered);
         old.clock().wall(-3_600_000);
         old.clock().rate(900);
-        cluster.world().nodes().stream().filter(node -> node != old).forEach(node -> node.clock()
-                .rate(1_100));
+        cluster.world().nodes().stream()
+                .filter(node -> node != old)
+                .forEach(node -> node.clock().rate(1_100));
         cluster.isolate(old);
         // Also reset the connections to the old leader, which triggers an election immediately.
         for (SimNode other : cluster.world().nodes()) {

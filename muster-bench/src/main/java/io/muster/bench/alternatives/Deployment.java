@@ -28,23 +28,21 @@ final class Deployment {
 
     Deployment(Product product, Processes processes, Path directory) throws IOException, InterruptedException {
         this.product = product;
-        int port =
-                switch (product) {
-                    case MUSTER -> processes.ports(3);
-                    case REDIS -> Servers.redis(processes, directory);
-                    case ZOOKEEPER -> Servers.zooKeeper(processes, directory);
-                    case DB_SCHEDULER, DBOS -> Postgres.start(processes, directory, 0);
-                    case DB_SCHEDULER_STANDBYS, DBOS_STANDBYS -> Postgres.start(processes, directory, 2);
-                    case HAZELCAST, PLAIN, POSTGRESQL -> throw new IllegalArgumentException(product + " has no worker");
-                };
-        Class<?> program =
-                switch (product) {
-                    case MUSTER -> MusterWorker.class;
-                    case REDIS -> RedisWorker.class;
-                    case ZOOKEEPER -> ZooKeeperWorker.class;
-                    case DB_SCHEDULER, DB_SCHEDULER_STANDBYS -> DbSchedulerWorker.class;
-                    default -> DbosWorker.class;
-                };
+        int port = switch (product) {
+            case MUSTER -> processes.ports(3);
+            case REDIS -> Servers.redis(processes, directory);
+            case ZOOKEEPER -> Servers.zooKeeper(processes, directory);
+            case DB_SCHEDULER, DBOS -> Postgres.start(processes, directory, 0);
+            case DB_SCHEDULER_STANDBYS, DBOS_STANDBYS -> Postgres.start(processes, directory, 2);
+            case HAZELCAST, PLAIN, POSTGRESQL -> throw new IllegalArgumentException(product + " has no worker");
+        };
+        Class<?> program = switch (product) {
+            case MUSTER -> MusterWorker.class;
+            case REDIS -> RedisWorker.class;
+            case ZOOKEEPER -> ZooKeeperWorker.class;
+            case DB_SCHEDULER, DB_SCHEDULER_STANDBYS -> DbSchedulerWorker.class;
+            default -> DbosWorker.class;
+        };
         for (int n = 0; n < (product == Product.MUSTER ? 3 : 1); n++) {
             workers.add(new BenchmarkProcess(
                     processes.worker(directory, "worker" + n, processes.java(JVM_OPTIONS, program, port, n))));

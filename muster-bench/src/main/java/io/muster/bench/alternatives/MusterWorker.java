@@ -121,9 +121,11 @@ public class MusterWorker {
             Thread.sleep(100);
         }
         map.putAll(Worker.KEYS.stream().collect(Collectors.toMap(key -> key, _ -> Worker.VALUE)));
-        worker.on(Load.LOCK, caller -> locks.lock(worker.lockOf(caller))
-                .acquire(Worker.TIMEOUT)
-                .close());
+        worker.on(
+                Load.LOCK,
+                caller -> locks.lock(worker.lockOf(caller))
+                        .acquire(Worker.TIMEOUT)
+                        .close());
         worker.on(Load.INCREMENT, _ -> counter.increment());
         worker.on(Load.PUT, _ -> map.put(Worker.randomKey(), Worker.VALUE));
         worker.on(Load.GET, _ -> Worker.check(Worker.VALUE.equals(map.get(Worker.randomKey()))));

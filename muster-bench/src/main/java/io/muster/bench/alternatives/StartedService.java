@@ -16,16 +16,15 @@ public final class StartedService {
         System.setOut(System.err);
         Worker.haltOnFailure();
         int port = Integer.parseInt(args[0]);
-        int level =
-                switch (Product.valueOf(args[1])) {
-                    case MUSTER ->
-                        MusterWorker.node(port, 0, 1, MusterStock.class)
-                                .select(MusterStock.class)
-                                .get()
-                                .receive("bolt");
-                    case HAZELCAST -> withoutMuster(HazelcastStock.class).receive(port, "bolt");
-                    default -> withoutMuster(PlainStock.class).receive("bolt");
-                };
+        int level = switch (Product.valueOf(args[1])) {
+            case MUSTER ->
+                MusterWorker.node(port, 0, 1, MusterStock.class)
+                        .select(MusterStock.class)
+                        .get()
+                        .receive("bolt");
+            case HAZELCAST -> withoutMuster(HazelcastStock.class).receive(port, "bolt");
+            default -> withoutMuster(PlainStock.class).receive("bolt");
+        };
         Worker.check(level == 1);
         answers.println(
                 ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos());

@@ -56,8 +56,9 @@ final class InterceptorCheck {
             if (bean.routes(member)) {
                 String name = CallChain.id(member, member.getParameterCount());
                 Map<Class<? extends Annotation>, Annotation> bindings = bindings(type, method);
-                behindRouter(bindings).forEach(found -> behind.computeIfAbsent(found, _ -> new TreeSet<>())
-                        .add(name));
+                behindRouter(bindings)
+                        .forEach(found -> behind.computeIfAbsent(found, _ -> new TreeSet<>())
+                                .add(name));
                 enabledElsewhere(bindings.keySet())
                         .forEach(found -> maybe.computeIfAbsent(found, _ -> new TreeSet<>())
                                 .add(name));

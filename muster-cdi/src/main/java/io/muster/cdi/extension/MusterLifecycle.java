@@ -222,8 +222,9 @@ public final class MusterLifecycle {
             services.renew();
             startNode(container);
             NodeInternals.of(node()).takeOver(previous);
-            node().groups().forEach(group -> node().awaitLeader(
-                            group, deployment.config().calls().writeTimeout()));
+            node().groups()
+                    .forEach(group -> node().awaitLeader(
+                                    group, deployment.config().calls().writeTimeout()));
             replay.run();
             published.awaitDelivery(node().host(), deployment.config().calls().writeTimeout());
             published.fireMissed(container);

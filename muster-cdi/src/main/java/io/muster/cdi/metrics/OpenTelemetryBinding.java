@@ -70,9 +70,11 @@ public class OpenTelemetryBinding {
             OpenTelemetry library = libraries.get();
             Meter meter = library.getMeter(SCOPE);
             Telemetry telemetry = cluster.telemetry();
-            telemetry.export(new OpenTelemetryTracer(library), (name, micros) -> histograms
-                    .computeIfAbsent(name, _ -> histogram(meter, name, telemetry.buckets()))
-                    .record(micros));
+            telemetry.export(
+                    new OpenTelemetryTracer(library),
+                    (name, micros) -> histograms
+                            .computeIfAbsent(name, _ -> histogram(meter, name, telemetry.buckets()))
+                            .record(micros));
             follow(meter);
             poller = new MetricPoller(() -> follow(meter));
         } catch (RuntimeException | Error e) {

@@ -41,13 +41,15 @@ record RestResponse(
         public ResultForm get() {
             return declared == Response.class
                     ? new ResultForm(
-                            RestResponse.class, true, result -> of((Response) result), content -> ((RestResponse)
-                                            content)
-                                    .build(bean))
+                            RestResponse.class,
+                            true,
+                            result -> of((Response) result),
+                            content -> ((RestResponse) content).build(bean))
                     : new ResultForm(
-                            Typed.class, true, result -> new Typed((GenericEntity<?>) result), content -> ((Typed)
-                                            content)
-                                    .build(bean));
+                            Typed.class,
+                            true,
+                            result -> new Typed((GenericEntity<?>) result),
+                            content -> ((Typed) content).build(bean));
         }
     }
 

@@ -62,9 +62,10 @@ public class SessionFilter implements ContainerRequestFilter, ContainerResponseF
 
     @Inject
     SessionFilter(RequestSession sessions, MusterConfig config, BeanManager container) {
-        this(sessions, config.sessions().http(), type -> !container
-                .getBeans(type, Any.Literal.INSTANCE)
-                .isEmpty());
+        this(
+                sessions,
+                config.sessions().http(),
+                type -> !container.getBeans(type, Any.Literal.INSTANCE).isEmpty());
     }
 
     SessionFilter(RequestSession sessions, MusterConfig.SessionText carrier, Predicate<Class<?>> isBean) {

@@ -9,9 +9,10 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 record HealthResponse(String name, HealthCheckResponse.Status status, Optional<Map<String, Object>> data) {
     static ResultForm form() {
         return new ResultForm(
-                HealthResponse.class, false, result -> of((HealthCheckResponse) result), content -> ((HealthResponse)
-                                content)
-                        .build());
+                HealthResponse.class,
+                false,
+                result -> of((HealthCheckResponse) result),
+                content -> ((HealthResponse) content).build());
     }
 
     static Object notChecked(String name, String reason) {

@@ -105,10 +105,11 @@ final class CollectionBinding implements ServiceBinding {
                         type, name, false, () -> services.get().collections().of(name, type)));
             }
             if (readable.contains(name)) {
-                beans.add(new Addon.Named(type, name, true, () -> services.get()
-                        .collections()
-                        .of(name, type)
-                        .readOnly()));
+                beans.add(new Addon.Named(
+                        type,
+                        name,
+                        true,
+                        () -> services.get().collections().of(name, type).readOnly()));
             }
         });
         return beans;

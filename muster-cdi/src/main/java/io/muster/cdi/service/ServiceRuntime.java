@@ -54,8 +54,11 @@ public class ServiceRuntime implements OpenWork, Addon.Health {
         Objects.requireNonNull(backupTargets).forEach(running::addBackupTarget);
         Config config = ConfigProvider.getConfig();
         Map<String, String> defaults = LaunchDefaults.current(config);
-        ManagementApi api = new ManagementApi(running, key -> setting(config, key)
-                .or(() -> Optional.ofNullable(defaults.get(key)).map(value -> new Setting(key, value, "default"))));
+        ManagementApi api = new ManagementApi(
+                running,
+                key -> setting(config, key)
+                        .or(() -> Optional.ofNullable(defaults.get(key))
+                                .map(value -> new Setting(key, value, "default"))));
         management = api;
         services = running;
         if (running.node().config().preset() == Preset.DEVELOPMENT) {

@@ -24,13 +24,14 @@ final class SqlBinding implements ServiceBinding {
         inspection.requireDatabase(
                 new DatabaseUser(code + " " + where + ": has sql = true", transactional, replaceable ? bean : null));
         if (transactional) {
-            JtaTransactions.apart(bean, method).ifPresent(type -> inspection
-                    .problems()
-                    .error(
-                            code,
-                            where,
-                            "has sql = true and @Transactional(" + type + "), so its SQL would not commit with"
-                                    + " its outcome. Use the default, REQUIRED"));
+            JtaTransactions.apart(bean, method)
+                    .ifPresent(type -> inspection
+                            .problems()
+                            .error(
+                                    code,
+                                    where,
+                                    "has sql = true and @Transactional(" + type + "), so its SQL would not commit with"
+                                            + " its outcome. Use the default, REQUIRED"));
         }
     }
 

@@ -257,10 +257,12 @@ final class TopicBinding implements ServiceBinding {
         }
         if (!services.node().config().client()) {
             services.unwrap(ProblemMonitor.class)
-                    .add(findings -> findings.addOwn("backlogs", () -> Stream.concat(
-                                    stranded(services, Service.TOPICS, WriteScope.Kind.PUBLICATION),
-                                    stranded(services, Service.WORKFLOWS, WriteScope.Kind.START))
-                            .toList()));
+                    .add(findings -> findings.addOwn(
+                            "backlogs",
+                            () -> Stream.concat(
+                                            stranded(services, Service.TOPICS, WriteScope.Kind.PUBLICATION),
+                                            stranded(services, Service.WORKFLOWS, WriteScope.Kind.START))
+                                    .toList()));
         }
     }
 

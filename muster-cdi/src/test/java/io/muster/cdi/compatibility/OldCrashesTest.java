@@ -29,9 +29,8 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 @Tag("slow")
 class OldCrashesTest {
-    static final List<String> RELEASES =
-            List.of("2c77144", "f885d297", "674c547d", "4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
-"34d9aed3");
+    static final List<String> RELEASES = List.of(
+            "2c77144", "f885d297", "674c547d", "4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d", "34d9aed3");
 
     private static final long WRITES = 130;
 

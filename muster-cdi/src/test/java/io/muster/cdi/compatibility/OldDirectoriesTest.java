@@ -36,7 +36,7 @@ class OldDirectoriesTest {
                 "6b11f25f/beans.zip",
                 "d479194e/beans.zip",
                 "465c704d/beans.zip",
-"34d9aed3/beans.zip"
+                "34d9aed3/beans.zip"
             })
     void snapshotsAndLogOpenWhole(String archive) throws IOException {
         Archives.unpack(archive, root);

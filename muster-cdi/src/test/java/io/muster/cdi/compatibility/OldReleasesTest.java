@@ -66,8 +66,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
-"34d9aed3"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d", "34d9aed3"})
     void thePromisesKeepAReplayFromRunningTheVoidedWrite(String commit) throws IOException {
         unpack(commit + "/journal-log.zip");
         try (ReleasedJournal cluster = new ReleasedJournal(root, 3)) {
@@ -80,8 +79,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
-"34d9aed3"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d", "34d9aed3"})
     void theLogAloneKeepsTheWriteVoid(String commit) throws IOException {
         unpack(commit + "/journal-log.zip");
         for (String node : NODES) {
@@ -96,8 +94,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
-"34d9aed3"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d", "34d9aed3"})
     void theActiveReleaseContinuesFromItsSnapshots(String commit) throws IOException {
         unpack(commit + "/journal-stopped.zip");
         try (ReleasedJournal cluster = new ReleasedJournal(root, 3)) {
@@ -111,8 +108,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
-"34d9aed3"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d", "34d9aed3"})
     void anotherReleaseTakesOverAfterAnOrderlyStop(String commit) throws IOException {
         unpack(commit + "/journal-stopped.zip");
         List<Path> records = stopRecords();
@@ -142,7 +138,7 @@ class OldReleasesTest {
         "d479194e, v3",
         "465c704d, v2",
         "465c704d, v3",
-"34d9aed3, v2",
+        "34d9aed3, v2",
         "34d9aed3, v3"
     })
     void aBackupIsRestoredForItsReleaseAndForAnother(String commit, String version) throws IOException {
@@ -167,7 +163,7 @@ class OldReleasesTest {
                 "d479194e/diary-backup.zip",
                 "465c704d/diary-stopped.zip",
                 "465c704d/diary-backup.zip",
-"34d9aed3/diary-stopped.zip",
+                "34d9aed3/diary-stopped.zip",
                 "34d9aed3/diary-backup.zip"
             })
     void aNewBuildOfABeanTakesOverWithoutRepeatingItsMigration(String archive) throws IOException {
@@ -176,8 +172,9 @@ class OldReleasesTest {
             Diary diary = container.get(Diary.class);
             assertEquals(2, CallOptions.key("one").call(() -> diary.add("one")));
             assertEquals(3, CallOptions.key("two").call(() -> diary.add("two")));
-            assertThrows(IdempotencyConflictException.class, () -> CallOptions.key("one")
-                    .run(() -> diary.add("other")));
+            assertThrows(
+                    IdempotencyConflictException.class,
+                    () -> CallOptions.key("one").run(() -> diary.add("other")));
             assertEquals(List.of("migrated", "one", "two"), diary.lines());
             assertEquals(
                     4, CallOptions.key(BAD).call(() -> diary.add("three")), "the key of the voided write is unused");
@@ -189,8 +186,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"775dac3b", "6b11f25f", "d479194e", "465c704d",
-"34d9aed3"})
+    @ValueSource(strings = {"775dac3b", "6b11f25f", "d479194e", "465c704d", "34d9aed3"})
     void aPreparedSwitchEndsWithThePrecopyAndTheChangesInItsLog(String commit) throws IOException {
         unpack(commit + "/prices-prepared.zip");
         AtomicInteger patches = new AtomicInteger();

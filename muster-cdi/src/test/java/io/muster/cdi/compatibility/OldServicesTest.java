@@ -102,7 +102,7 @@ class OldServicesTest {
         "465c704d/log.zip, false",
         "465c704d/snapshots.zip, true",
         "465c704d/compressed.zip, true",
-"34d9aed3/log.zip, false",
+        "34d9aed3/log.zip, false",
         "34d9aed3/snapshots.zip, true",
         "34d9aed3/compressed.zip, true"
     })
@@ -114,9 +114,11 @@ class OldServicesTest {
             for (Services each : cluster.nodes()) {
                 MusterNode member = each.node();
                 // Each node lacks one shard.
-                awaitEqual(snapshots ? member.groups().size() - 1L : 0L, () -> member.groups().stream()
-                        .filter(group -> member.status(group).snapshotIndex() > 0)
-                        .count());
+                awaitEqual(
+                        snapshots ? member.groups().size() - 1L : 0L,
+                        () -> member.groups().stream()
+                                .filter(group -> member.status(group).snapshotIndex() > 0)
+                                .count());
             }
             finish(cluster, false);
         }
@@ -137,7 +139,7 @@ class OldServicesTest {
         "d479194e/encrypted-backup.zip",
         "465c704d/backup.zip",
         "465c704d/encrypted-backup.zip",
-"34d9aed3/backup.zip",
+        "34d9aed3/backup.zip",
         "34d9aed3/encrypted-backup.zip"
     })
     void aRestoredNodeFinishesTheWorkInItsBackup(String archive) throws Exception {
@@ -164,7 +166,7 @@ class OldServicesTest {
         "6b11f25f/backup.zip",
         "d479194e/backup.zip",
         "465c704d/backup.zip",
-"34d9aed3/backup.zip"
+        "34d9aed3/backup.zip"
     })
     void theTestKitLoadsEveryServiceOfABackup(String archive) throws IOException {
         unpack(archive);
@@ -193,7 +195,7 @@ class OldServicesTest {
         "d479194e/snapshots.zip",
         "465c704d/log.zip",
         "465c704d/snapshots.zip",
-"34d9aed3/log.zip",
+        "34d9aed3/log.zip",
         "34d9aed3/snapshots.zip"
     })
     void aChangeStreamDeliversEachWaitingEventOnce(String archive) throws IOException {
@@ -223,7 +225,7 @@ class OldServicesTest {
         "d479194e/snapshots.zip",
         "465c704d/log.zip",
         "465c704d/snapshots.zip",
-"34d9aed3/log.zip",
+        "34d9aed3/log.zip",
         "34d9aed3/snapshots.zip"
     })
     void aFullShardKeepsTheSameResultsAndReceipts(String archive) throws IOException {
@@ -245,7 +247,7 @@ class OldServicesTest {
         "d479194e/snapshots.zip",
         "465c704d/log.zip",
         "465c704d/snapshots.zip",
-"34d9aed3/log.zip",
+        "34d9aed3/log.zip",
         "34d9aed3/snapshots.zip"
     })
     void anOldFailureCanBeRepairedAndADroppedOneStaysListed(String archive) throws Exception {
@@ -265,7 +267,7 @@ class OldServicesTest {
         "d479194e/snapshots.zip",
         "465c704d/log.zip",
         "465c704d/snapshots.zip",
-"34d9aed3/log.zip",
+        "34d9aed3/log.zip",
         "34d9aed3/snapshots.zip"
     })
     void anOldFailureKeepsItsTimeAndItsRetention(String archive) throws Exception {
@@ -283,7 +285,7 @@ class OldServicesTest {
         "d479194e/snapshots.zip",
         "465c704d/log.zip",
         "465c704d/snapshots.zip",
-"34d9aed3/log.zip",
+        "34d9aed3/log.zip",
         "34d9aed3/snapshots.zip"
     })
     void aFollowUpRunsAndARejectionExpires(String archive) throws IOException {
@@ -299,7 +301,7 @@ class OldServicesTest {
         "d479194e/club-snapshots.zip",
         "465c704d/club-log.zip",
         "465c704d/club-snapshots.zip",
-"34d9aed3/club-log.zip",
+        "34d9aed3/club-log.zip",
         "34d9aed3/club-snapshots.zip"
     })
     void workFromWritesHappensOnceAndKeepsItsRandomValues(String archive) throws Exception {
@@ -310,8 +312,7 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"d479194e/club-snapshots.zip", "465c704d/club-snapshots.zip",
-"34d9aed3/club-snapshots.zip"})
+    @CsvSource({"d479194e/club-snapshots.zip", "465c704d/club-snapshots.zip", "34d9aed3/club-snapshots.zip"})
     void aRetainedHistoryIsListedAndRewound(String archive) throws Exception {
         unpack(archive);
         try (ReleasedClub club = new ReleasedClub(root)) {
@@ -336,8 +337,14 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"465c704d/level8-log.zip", "465c704d/level8-snapshots.zip", "465c704d/level8-stopped.zip",
-"34d9aed3/level8-log.zip", "34d9aed3/level8-snapshots.zip", "34d9aed3/level8-stopped.zip"})
+    @CsvSource({
+        "465c704d/level8-log.zip",
+        "465c704d/level8-snapshots.zip",
+        "465c704d/level8-stopped.zip",
+        "34d9aed3/level8-log.zip",
+        "34d9aed3/level8-snapshots.zip",
+        "34d9aed3/level8-stopped.zip"
+    })
     void movedJobsSharedCausesAndInterruptedRunsAreKept(String archive) throws Exception {
         unpack(archive);
         try (ReleasedLevel8 data = new ReleasedLevel8(root, false)) {

@@ -68,8 +68,10 @@ final class ReleasedClub implements AutoCloseable {
         node = container.get(ServiceRuntime.class).services();
         api = new ManagementApi(node);
         joined = node.topics().durable("joined", String.class);
-        awaitEqual(true, () -> node.node().groups().stream()
-                .allMatch(group -> node.node().glance(group).ready()));
+        awaitEqual(
+                true,
+                () -> node.node().groups().stream()
+                        .allMatch(group -> node.node().glance(group).ready()));
     }
 
     /** Packs the directory of the idle node before its first snapshots, and after its second ones. */
@@ -92,16 +94,20 @@ final class ReleasedClub implements AutoCloseable {
         for (String name : MEMBERS) {
             write("join", name, MEMBERS.indexOf(name) < 2 ? "early" : "late");
             WorkflowHandle<String> raffle = raffle(name);
-            awaitEqual(true, () -> raffle.find()
-                    .filter(info -> info.state() == WorkflowState.WAITING)
-                    .isPresent());
+            awaitEqual(
+                    true,
+                    () -> raffle.find()
+                            .filter(info -> info.state() == WorkflowState.WAITING)
+                            .isPresent());
             facts.put("ticket." + name, raffle.describe().status());
         }
         awaitEqual(MEMBERS.subList(0, 2), this::sent);
         awaitEqual(MEMBERS.subList(0, 2), this::published);
-        awaitEqual(List.of(), () -> node.workflows()
-                .search(WorkflowSearch.ALL.withType("job:mail"))
-                .executions());
+        awaitEqual(
+                List.of(),
+                () -> node.workflows()
+                        .search(WorkflowSearch.ALL.withType("job:mail"))
+                        .executions());
         fees().put("ann", 10);
         call("POST", "import?idempotencyKey=back", """
                 {"lines":{"1":{"collection":"fees","key":"ann","value":99},

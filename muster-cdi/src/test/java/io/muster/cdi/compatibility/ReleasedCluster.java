@@ -101,8 +101,12 @@ final class ReleasedCluster implements AutoCloseable {
 
     void awaitLeaders() {
         MusterNode node = first().node();
-        Await.until("all groups have leaders", TIMEOUT, () -> node.groups().stream()
-                .allMatch(group -> nodes.stream().anyMatch(each -> each.node().isLeader(group))));
+        Await.until(
+                "all groups have leaders",
+                TIMEOUT,
+                () -> node.groups().stream()
+                        .allMatch(group ->
+                                nodes.stream().anyMatch(each -> each.node().isLeader(group))));
     }
 
     @Override

@@ -91,10 +91,10 @@ final class ReleasedJournal implements AutoCloseable {
             lines.addAll(new String(in.readAllBytes(), UTF_8).lines().toList());
         }
 
-    @Override
-    public HandlerTraits traits() {
-        return HandlerTraits.NONE.with(this, null);
-    }
+        @Override
+        public HandlerTraits traits() {
+            return HandlerTraits.NONE.with(this, null);
+        }
 
         @Override
         public long fingerprint() {
@@ -211,15 +211,22 @@ final class ReleasedJournal implements AutoCloseable {
     }
 
     void awaitReady() {
-        Await.until("the nodes are ready", TIMEOUT, () -> nodes().stream()
-                .allMatch(node -> node.status(DEFAULT_GROUP).ready()));
+        Await.until(
+                "the nodes are ready",
+                TIMEOUT,
+                () -> nodes().stream()
+                        .allMatch(node -> node.status(DEFAULT_GROUP).ready()));
     }
 
     void awaitActive() {
         nodes().forEach(node -> node.awaitLeader(TIMEOUT));
-        Await.until("all nodes run the active release", TIMEOUT, () -> nodes().stream()
-                .map(node -> node.administration().release(DEFAULT_GROUP).orElseThrow())
-                .allMatch(ReleasedJournal::isSettled));
+        Await.until(
+                "all nodes run the active release",
+                TIMEOUT,
+                () -> nodes().stream()
+                        .map(node ->
+                                node.administration().release(DEFAULT_GROUP).orElseThrow())
+                        .allMatch(ReleasedJournal::isSettled));
         awaitReady();
     }
 

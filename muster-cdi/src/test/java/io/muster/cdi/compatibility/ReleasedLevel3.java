@@ -209,9 +209,11 @@ final class ReleasedLevel3 {
                 Set.of(
                         tray.take(TIMEOUT, HOUR).value(),
                         tray.take(TIMEOUT, HOUR).value()));
-        awaitEqual(Set.of(1, 2), () -> node.collections()
-                .multimap("tags", String.class, Integer.class)
-                .get("a"));
+        awaitEqual(
+                Set.of(1, 2),
+                () -> node.collections()
+                        .multimap("tags", String.class, Integer.class)
+                        .get("a"));
         errand(node, "pure").signal("go", ",");
         assertEquals("pure then, then then, now", errand(node, "pure").join(TIMEOUT));
         assertEquals(

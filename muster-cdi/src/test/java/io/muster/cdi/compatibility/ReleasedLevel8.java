@@ -102,8 +102,10 @@ final class ReleasedLevel8 implements AutoCloseable {
         for (int stop = 1; stop <= 3; stop++) {
             registerSchedule();
             if (stop == 1) {
-                awaitEqual(true, () -> cluster.first().schedules().list().stream()
-                        .anyMatch(status -> status.next().isPresent()));
+                awaitEqual(
+                        true,
+                        () -> cluster.first().schedules().list().stream()
+                                .anyMatch(status -> status.next().isPresent()));
                 cluster.first().schedules().trigger("sweep");
             }
             awaitEqual(List.of("sweep #" + stop), () -> runs);

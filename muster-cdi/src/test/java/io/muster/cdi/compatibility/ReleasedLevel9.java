@@ -50,7 +50,8 @@ final class ReleasedLevel9 implements AutoCloseable {
         for (Services node : cluster.nodes()) {
             JobOptions once = JobOptions.DEFAULT.withAttempts(ActivityOptions.DEFAULT.withRetries(0));
             node.jobs().register(new Hooks(), "notice", once.withName("notice"));
-            node.jobs().register(new Hooks(), "deliver", once.withName("deliver").withOnFailure("notice"));
+            node.jobs()
+                    .register(new Hooks(), "deliver", once.withName("deliver").withOnFailure("notice"));
         }
         cluster.awaitLeaders();
     }
@@ -84,7 +85,11 @@ final class ReleasedLevel9 implements AutoCloseable {
     }
 
     private String removeWhileLoading(String key) {
-        cluster.nodes().get(1).collections().map("cache", String.class, String.class).remove(key);
+        cluster.nodes()
+                .get(1)
+                .collections()
+                .map("cache", String.class, String.class)
+                .remove(key);
         return "stale";
     }
 

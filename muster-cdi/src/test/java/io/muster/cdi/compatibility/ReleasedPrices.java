@@ -20,8 +20,7 @@ import java.util.stream.IntStream;
  * A state machine with a fixed release, whose map is so large that a switch copies it in advance. The archives contain
  * the names of its classes and fields, so change none.
  */
-final class ReleasedPrices
-        implements HandlerTraits.Provider, ApplicationCode {
+final class ReleasedPrices implements HandlerTraits.Provider, ApplicationCode {
     static final int ITEMS = 20_000;
 
     final Prices prices = new Prices();

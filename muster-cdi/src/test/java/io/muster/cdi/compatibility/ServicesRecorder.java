@@ -214,8 +214,9 @@ public final class ServicesRecorder {
         topic.retain(RETENTION);
         topic.publishAll(List.of(new Note("read", 0), new Note("read", 1)));
         try (Subscription reader = topic.consume("reader", message -> {})) {
-            await("the checkpoint moves", () -> topic.status().consumers().stream()
-                    .anyMatch(checkpoint -> checkpoint.offset() == 2));
+            await(
+                    "the checkpoint moves",
+                    () -> topic.status().consumers().stream().anyMatch(checkpoint -> checkpoint.offset() == 2));
         }
         await("the consumer has stopped", () -> node.locks().list("", 1).isEmpty());
         topic.publishAll(List.of(new Note("unread", 2), new Note("unread", 3)));
@@ -234,8 +235,11 @@ public final class ServicesRecorder {
 
     private void recordSchedules() {
         code.registerSchedules(node);
-        await("the schedules are stored", () -> node.schedules().list().stream()
-                .allMatch(status -> status.holder().isPresent() && status.next().isPresent()));
+        await(
+                "the schedules are stored",
+                () -> node.schedules().list().stream()
+                        .allMatch(status ->
+                                status.holder().isPresent() && status.next().isPresent()));
         node.schedules().pause("paused");
         node.schedules().trigger("hourly");
         node.schedules().trigger("interrupted");
@@ -303,8 +307,11 @@ public final class ServicesRecorder {
     }
 
     static void awaitCompaction(MusterNode node) {
-        await("the logs begin after their snapshots", () -> node.groups().stream()
-                .allMatch(group -> firstIndex(node, group) > node.status(group).snapshotIndex()));
+        await(
+                "the logs begin after their snapshots",
+                () -> node.groups().stream()
+                        .allMatch(group ->
+                                firstIndex(node, group) > node.status(group).snapshotIndex()));
     }
 
     static long firstIndex(MusterNode node, String group) {

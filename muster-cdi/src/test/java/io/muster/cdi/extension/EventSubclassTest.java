@@ -98,8 +98,9 @@ class EventSubclassTest {
     }
 
     private static void checkRefused(Map<String, String> settings, Class<?> sender) {
-        String problems = assertThrows(RuntimeException.class, () -> Container.with(settings, Account.class, sender)
-                        .close())
+        String problems = assertThrows(
+                        RuntimeException.class,
+                        () -> Container.with(settings, Account.class, sender).close())
                 .getMessage();
         assertTrue(
                 problems.matches("(?s).*1146 Account.book.*" + sender.getSimpleName() + ".events.*Bonus.*"), problems);

@@ -168,7 +168,8 @@ class UniResultsTest {
     void aWriteAsTheArgumentOfAnOperatorIsReportedAndTheRemedyWorks() {
         Map<String, String> strict = Map.of("muster.checks.determinism", "error");
         String problems = assertThrows(
-                        RuntimeException.class, () -> Container.with(strict, Guests.class, EagerDoor.class)
+                        RuntimeException.class,
+                        () -> Container.with(strict, Guests.class, EagerDoor.class)
                                 .close())
                 .getMessage();
         for (String text : List.of("1151 EagerDoor.enter", "1151 EagerDoor.recover", "chain(() ->")) {
@@ -198,9 +199,10 @@ class UniResultsTest {
 
     @Test
     void theDeploymentChecksThePipeline() {
-        String problems = assertThrows(RuntimeException.class, () -> Container.with(
-                                Map.of("muster.checks.determinism", "error"), Mistakes.class)
-                        .close())
+        String problems = assertThrows(
+                        RuntimeException.class,
+                        () -> Container.with(Map.of("muster.checks.determinism", "error"), Mistakes.class)
+                                .close())
                 .getMessage();
         for (String method : List.of("late", "stamp", "sneak", "pass", "staged")) {
             assertTrue(problems.contains("Mistakes." + method), method + " in " + problems);

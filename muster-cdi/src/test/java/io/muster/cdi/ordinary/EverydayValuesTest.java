@@ -200,9 +200,10 @@ class EverydayValuesTest {
                         write(plain, "c" + discount, discount),
                         write(sim.bean(sim.leader(), Shop.class), "c" + discount, discount));
                 sim.converge();
-                sim.nodes().forEach(node -> sim.bean(node, Cluster.class)
-                        .administration()
-                        .snapshot("default", Duration.ofSeconds(20)));
+                sim.nodes()
+                        .forEach(node -> sim.bean(node, Cluster.class)
+                                .administration()
+                                .snapshot("default", Duration.ofSeconds(20)));
                 sim.nodes().forEach(sim::crash);
                 sim.restartAll();
                 sim.leader();

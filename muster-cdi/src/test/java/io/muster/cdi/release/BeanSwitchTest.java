@@ -78,8 +78,9 @@ class BeanSwitchTest {
 
         cluster.startAll(Split.Bank.class, Profiles.class);
         cluster.startAll(Split.Bank.class, Profiles.class);
-        assertThrows(IllegalStateException.class, () -> cluster.on(1, Split.Bank.class)
-                .toCents(null));
+        assertThrows(
+                IllegalStateException.class,
+                () -> cluster.on(1, Split.Bank.class).toCents(null));
         cluster.startAll(Tidied.Bank.class, Profiles.class);
 
         assertEquals(500_700, cluster.on(1, Tidied.Bank.class).balance("ada"));

@@ -225,8 +225,10 @@ class LoadableStateTest {
             cluster.startAll(Old.class);
             cluster.deploy(3, New.class);
             cluster.deploy(2, New.class);
-            cluster.await(1, () -> cluster.release(2).nodes().stream()
-                    .allMatch(node -> node.standby() == node.id().equals("n1")));
+            cluster.await(
+                    1,
+                    () -> cluster.release(2).nodes().stream()
+                            .allMatch(node -> node.standby() == node.id().equals("n1")));
             cluster.on(1, Old.class).save(new Old.Guest());
             String first = cluster.on(2, New.class).show();
             assertEquals(first, cluster.on(3, New.class).show());

@@ -156,8 +156,10 @@ class MovedBeanTest {
         for (Class<?> moved : List.of(InRenamed.class, InDefault.class)) {
             try (Warnings warnings = new Warnings()) {
                 cluster.start(3, moved, Visits.class);
-                cluster.await(3, () -> !warnings.with("MUSTER-0616 Stock would start empty")
-                        .isEmpty());
+                cluster.await(
+                        3,
+                        () -> !warnings.with("MUSTER-0616 Stock would start empty")
+                                .isEmpty());
                 assertFalse(cluster.status(3).ready());
                 cluster.stop(3);
             }

@@ -242,8 +242,10 @@ class SimulatedTurnTest {
     void thePreferredLeaderReturnsAsFastAfterEveryTurn() {
         try (SimNodes sim = start(2, id -> Map.of("muster.leadership.priority", id.equals("n1") ? "9" : "0"))) {
             for (int round = 0; round < 3; round++) {
-                sim.runUntil("n1 leads", Duration.ofSeconds(9), () -> "n1"
-                        .equals(sim.node("n1").group(GROUP).status().leaderId()));
+                sim.runUntil(
+                        "n1 leads",
+                        Duration.ofSeconds(9),
+                        () -> "n1".equals(sim.node("n1").group(GROUP).status().leaderId()));
                 round(sim, round == 0 ? LARGE : 0, sim.ids());
                 assertEquals("n2", sim.leader(GROUP));
             }

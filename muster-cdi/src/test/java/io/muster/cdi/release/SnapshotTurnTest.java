@@ -301,8 +301,9 @@ class SnapshotTurnTest {
                     Saving saving = nextSnapshot();
                     assertEquals(leader, saving.node);
                     callEveryNode(cluster, 3, saving);
-                    MembershipException refused =
-                            assertThrows(MembershipException.class, () -> cluster.administration(leader % 3 + 1)
+                    MembershipException refused = assertThrows(
+                            MembershipException.class,
+                            () -> cluster.administration(leader % 3 + 1)
                                     .transfer(BeanCluster.GROUP, "n" + leader, Timeouts.seconds(10)));
                     assertTrue(refused.getMessage().contains("writing a snapshot"), refused.getMessage());
                     saving.end.complete(true);

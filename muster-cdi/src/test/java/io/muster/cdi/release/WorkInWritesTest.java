@@ -97,8 +97,9 @@ class WorkInWritesTest {
             }
             Class<?> club = beans.getFirst();
             Method join = club.getDeclaredMethod("join", String.class);
-            OwnClasses classes = new OwnClasses(ApplicationContent.of(List.of(club)), field -> field.getName()
-                    .equals("state"));
+            OwnClasses classes = new OwnClasses(
+                    ApplicationContent.of(List.of(club)),
+                    field -> field.getName().equals("state"));
             WriteInputs inputs = new WriteInputs(classes, beans);
             inputs.add(club, join);
             WorkStarts starts = new WorkStarts(classes, inputs, List.of(join));

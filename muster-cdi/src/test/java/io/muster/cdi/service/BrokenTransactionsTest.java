@@ -41,8 +41,8 @@ class BrokenTransactionsTest {
         }
 
         private static <T> T failing(Class<T> type) {
-            return type.cast(
-                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, given) -> {
+            return type.cast(Proxy.newProxyInstance(
+                    type.getClassLoader(), new Class<?>[] {type}, (proxy, method, given) -> {
                         if (method.getDeclaringClass() == Object.class) {
                             return method.invoke(type, given);
                         }

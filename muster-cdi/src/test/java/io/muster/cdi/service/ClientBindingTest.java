@@ -101,9 +101,10 @@ class ClientBindingTest {
             assertTrue(limits.get(0).contains("consumer cache") && limits.get(1).contains("Shop.prices"));
 
             client.get(Shop.class).use();
-            Await.until("the member's work", LIMIT, () -> member.get(Shop.class)
-                    .ran()
-                    .equals(Set.of("job", "schedule", "durable", "transient")));
+            Await.until(
+                    "the member's work",
+                    LIMIT,
+                    () -> member.get(Shop.class).ran().equals(Set.of("job", "schedule", "durable", "transient")));
             assertEquals(Set.of(), client.get(Shop.class).ran());
         } finally {
             log.setFilter(null);

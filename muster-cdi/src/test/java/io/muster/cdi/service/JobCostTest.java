@@ -52,8 +52,11 @@ final class JobCostTest {
                 job.enqueueAll(ids, String::valueOf, id -> StartOptions.DEFAULT);
                 // Polling allocates, so it begins late.
                 assertTrue(RUNS.tryAcquire(JOBS, Timeouts.scale(1), TimeUnit.MINUTES));
-                Await.until("all jobs have ended", Timeouts.minutes(1), () -> workflows.counts().stream()
-                        .allMatch(count -> count.state().closed()));
+                Await.until(
+                        "all jobs have ended",
+                        Timeouts.minutes(1),
+                        () -> workflows.counts().stream()
+                                .allMatch(count -> count.state().closed()));
                 bytes = Math.min(bytes, threads.getTotalThreadAllocatedBytes() - bytesBefore);
             }
             assertTrue(bytes / JOBS <= 60_000, bytes / JOBS + " bytes for a job");

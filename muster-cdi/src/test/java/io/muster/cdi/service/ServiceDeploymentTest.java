@@ -86,8 +86,9 @@ class ServiceDeploymentTest {
                             !before.contains(thread) && thread.getName().contains("service")));
             assertEquals(
                     "MUSTER-0801",
-                    assertThrows(ServiceException.class, () -> plain.get(Locks.class)
-                                    .lock("a"))
+                    assertThrows(
+                                    ServiceException.class,
+                                    () -> plain.get(Locks.class).lock("a"))
                             .code());
         }
         try (Container lazy = Container.of(Lazy.class)) {

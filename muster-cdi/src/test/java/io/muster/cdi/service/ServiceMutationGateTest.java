@@ -1,6 +1,5 @@
 package io.muster.cdi.service;
 
-
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DynamicTest;

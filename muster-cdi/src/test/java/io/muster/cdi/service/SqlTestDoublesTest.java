@@ -145,8 +145,8 @@ class SqlTestDoublesTest {
     }
 
     private static <T> T answering(Class<T> type, String name, Object answer) {
-        return type.cast(
-                Proxy.newProxyInstance(Audit.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, given) -> {
+        return type.cast(Proxy.newProxyInstance(
+                Audit.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, given) -> {
                     if (method.getDeclaringClass() == Object.class) {
                         return method.invoke(answer, given);
                     }

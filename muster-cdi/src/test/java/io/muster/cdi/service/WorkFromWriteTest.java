@@ -194,8 +194,9 @@ class WorkFromWriteTest {
             WorkflowHandle<String> run = services(sim, "n3").workflows().handle(Onboarding.class, "ann");
             assertEquals("welcome ann", run.join(WAIT));
             assertEquals(id, run.runId());
-            assertThrows(IllegalArgumentException.class, () -> sim.bean("n1", Club.class)
-                    .join("refused"));
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> sim.bean("n1", Club.class).join("refused"));
             // The retention passes, so that no key is left to refuse a repetition.
             sim.advance(Duration.ofMinutes(2));
             assertEquals(

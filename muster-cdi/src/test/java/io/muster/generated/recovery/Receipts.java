@@ -26,8 +26,9 @@ final class Receipts {
     private final Set<String> failed = new TreeSet<>();
 
     void onResult(String facts) {
-        parse(facts).forEach((call, ofCall) -> told.computeIfAbsent(call, any -> new TreeSet<>())
-                .addAll(ofCall));
+        parse(facts)
+                .forEach((call, ofCall) ->
+                        told.computeIfAbsent(call, any -> new TreeSet<>()).addAll(ofCall));
     }
 
     void onFailure(String call) {

@@ -161,12 +161,14 @@ class WindowsIT {
                             Files.readString(launcher.data().resolve(leader + ".pid"))
                                     .strip())
                     .end(0);
-            Await.until("the leader is gone", Launcher.TIMEOUT, () -> !launcher.http(killed)
-                    .get("/health/ready")
-                    .ok());
-            Await.until("a write succeeds", Launcher.TIMEOUT, () -> launcher.http(1 + killed % 3)
-                    .put("/kv/k31", "v31")
-                    .ok());
+            Await.until(
+                    "the leader is gone",
+                    Launcher.TIMEOUT,
+                    () -> !launcher.http(killed).get("/health/ready").ok());
+            Await.until(
+                    "a write succeeds",
+                    Launcher.TIMEOUT,
+                    () -> launcher.http(1 + killed % 3).put("/kv/k31", "v31").ok());
             assertTrue(launcher.run("start").end(0).contains("Starting 1 node"));
             for (int i = 1; i <= 31; i++) {
                 assertEquals("v" + i, launcher.http(killed).get("/kv/k" + i).field("value"));

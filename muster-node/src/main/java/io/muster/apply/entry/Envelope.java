@@ -279,14 +279,13 @@ public final class Envelope {
             }
             case SESSION -> {
                 Payload payload = Payload.wrap(envelope);
-                var _ =
-                        switch (payload.size() > FLAGS ? payload.byteAt(FLAGS) : OPEN) {
-                            case RELEASE -> decodeRelease(payload);
-                            case VOID -> decodeVoid(payload);
-                            case ERASE -> erasedUpTo(payload);
-                            case SHRINK -> decodeShrinking(payload);
-                            default -> decodeSession(payload);
-                        };
+                var _ = switch (payload.size() > FLAGS ? payload.byteAt(FLAGS) : OPEN) {
+                    case RELEASE -> decodeRelease(payload);
+                    case VOID -> decodeVoid(payload);
+                    case ERASE -> erasedUpTo(payload);
+                    case SHRINK -> decodeShrinking(payload);
+                    default -> decodeSession(payload);
+                };
             }
             case NOOP, CONFIG -> throw new MalformedEnvelopeException(kind + " entries have no envelope");
         }

@@ -252,7 +252,8 @@ public final class IdempotencyKeys {
         return row.stored();
     }
 
-    public synchronized void keep(Envelope.Key key, byte[] hash, Stored stored, long now, boolean grows, boolean pinned) {
+    public synchronized void keep(
+            Envelope.Key key, byte[] hash, Stored stored, long now, boolean grows, boolean pinned) {
         if (pinned) {
             supportsReceipts = true;
         }

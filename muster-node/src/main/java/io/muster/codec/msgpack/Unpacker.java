@@ -362,13 +362,12 @@ public final class Unpacker {
     /** Reads a MessagePack binary value into a new array. */
     public byte[] binary() {
         int format = next();
-        int length =
-                switch (format) {
-                    case 0xc4 -> next();
-                    case 0xc5 -> next16() & 0xffff;
-                    case 0xc6 -> length32();
-                    default -> throw unexpected("bytes", format);
-                };
+        int length = switch (format) {
+            case 0xc4 -> next();
+            case 0xc5 -> next16() & 0xffff;
+            case 0xc6 -> length32();
+            default -> throw unexpected("bytes", format);
+        };
         need(length);
         at += length;
         return Arrays.copyOfRange(bytes, at - length, at);

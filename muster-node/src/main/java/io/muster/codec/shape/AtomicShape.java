@@ -71,19 +71,18 @@ public record AtomicShape(Class<?> type, Shape<Object> inner) implements Shape<O
 
     /** Returns a new variable with a content that {@link #inner} has decoded. */
     public Object create(Object content) {
-        Object made =
-                switch (content) {
-                    case Long _ -> type == LongAdder.class ? new LongAdder() : new AtomicLong();
-                    case Integer _ -> new AtomicInteger();
-                    case Boolean _ -> new AtomicBoolean();
-                    case Double _ -> new DoubleAdder();
-                    case long[] array -> new AtomicLongArray(array.length);
-                    case int[] array -> new AtomicIntegerArray(array.length);
-                    default ->
-                        type == AtomicReference.class
-                                ? new AtomicReference<>()
-                                : new AtomicReferenceArray<>(((Object[]) content).length);
-                };
+        Object made = switch (content) {
+            case Long _ -> type == LongAdder.class ? new LongAdder() : new AtomicLong();
+            case Integer _ -> new AtomicInteger();
+            case Boolean _ -> new AtomicBoolean();
+            case Double _ -> new DoubleAdder();
+            case long[] array -> new AtomicLongArray(array.length);
+            case int[] array -> new AtomicIntegerArray(array.length);
+            default ->
+                type == AtomicReference.class
+                        ? new AtomicReference<>()
+                        : new AtomicReferenceArray<>(((Object[]) content).length);
+        };
         if (!set(made, content)) {
             throw new IllegalArgumentException("an AtomicReference needs an array of one element");
         }

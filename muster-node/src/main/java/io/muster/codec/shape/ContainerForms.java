@@ -156,14 +156,12 @@ public final class ContainerForms {
         if (fixed != null) {
             return fixed.apply(content);
         }
-        Collection<Object> made =
-                switch (form) {
-                    case "Stack" -> new Stack<>();
-                    case "HashSet" -> capacity > 0 ? new HashSet<>(capacity) : new HashSet<>();
-                    case KEY_SET ->
-                        capacity > 0 ? ConcurrentHashMap.newKeySet(capacity / 2) : ConcurrentHashMap.newKeySet();
-                    default -> CollectionForms.collection(in, form, elements);
-                };
+        Collection<Object> made = switch (form) {
+            case "Stack" -> new Stack<>();
+            case "HashSet" -> capacity > 0 ? new HashSet<>(capacity) : new HashSet<>();
+            case KEY_SET -> capacity > 0 ? ConcurrentHashMap.newKeySet(capacity / 2) : ConcurrentHashMap.newKeySet();
+            default -> CollectionForms.collection(in, form, elements);
+        };
         if (made != null) {
             HashTables.fill(made, content, capacity);
         }
@@ -178,15 +176,14 @@ public final class ContainerForms {
         if (fixed != null) {
             return fixed.apply(content);
         }
-        Map<Object, Object> made =
-                switch (form) {
-                    case ACCESS_ORDERED -> new LinkedHashMap<>(16, 0.75f, true);
-                    case "HashMap" -> capacity > 0 ? new HashMap<>(capacity) : new HashMap<>();
-                    case "Hashtable" -> capacity > 0 ? new Hashtable<>(capacity) : new Hashtable<>();
-                    case "ConcurrentHashMap" ->
-                        capacity > 0 ? new ConcurrentHashMap<>(capacity / 2) : new ConcurrentHashMap<>();
-                    default -> CollectionForms.map(in, form, keys);
-                };
+        Map<Object, Object> made = switch (form) {
+            case ACCESS_ORDERED -> new LinkedHashMap<>(16, 0.75f, true);
+            case "HashMap" -> capacity > 0 ? new HashMap<>(capacity) : new HashMap<>();
+            case "Hashtable" -> capacity > 0 ? new Hashtable<>(capacity) : new Hashtable<>();
+            case "ConcurrentHashMap" ->
+                capacity > 0 ? new ConcurrentHashMap<>(capacity / 2) : new ConcurrentHashMap<>();
+            default -> CollectionForms.map(in, form, keys);
+        };
         if (made != null) {
             HashTables.fill(made, content, capacity);
         }

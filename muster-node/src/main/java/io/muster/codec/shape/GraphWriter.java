@@ -91,9 +91,14 @@ final class GraphWriter {
     }
 
     long digest() {
-        return DigestMemo.of(this, nodes, Graphs.SHALLOW, nodes.size(), () -> nodes.stream()
-                .mapToLong(node -> node.members.digest(node.value, Graphs.SHALLOW))
-                .sum());
+        return DigestMemo.of(
+                this,
+                nodes,
+                Graphs.SHALLOW,
+                nodes.size(),
+                () -> nodes.stream()
+                        .mapToLong(node -> node.members.digest(node.value, Graphs.SHALLOW))
+                        .sum());
     }
 
     /**

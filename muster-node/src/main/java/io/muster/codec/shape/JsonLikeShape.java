@@ -97,14 +97,13 @@ public final class JsonLikeShape implements Shape<Object> {
 
     @SuppressWarnings("unchecked") // each shape is chosen by the class of the value
     private @Nullable Shape<Object> find(Object value) {
-        Shape<?> shape =
-                switch (value) {
-                    case Map<?, ?> map when map.keySet().stream().allMatch(String.class::isInstance) -> maps;
-                    case List<?> _ -> lists;
-                    case BigDecimal _ -> scalar(BigDecimal.class);
-                    case BigInteger _ -> scalar(BigInteger.class);
-                    default -> PLAIN.contains(value.getClass()) ? scalar(value.getClass()) : null;
-                };
+        Shape<?> shape = switch (value) {
+            case Map<?, ?> map when map.keySet().stream().allMatch(String.class::isInstance) -> maps;
+            case List<?> _ -> lists;
+            case BigDecimal _ -> scalar(BigDecimal.class);
+            case BigInteger _ -> scalar(BigInteger.class);
+            default -> PLAIN.contains(value.getClass()) ? scalar(value.getClass()) : null;
+        };
         return (Shape<Object>) shape;
     }
 

@@ -122,9 +122,10 @@ final class StateSurvey implements LiveState.Survey {
         return () -> {
             StateSurvey survey = new StateSurvey(Purpose.SNAPSHOT, states);
             for (LiveState state : states) {
-                survey.add(state, Set.of(), walk -> copies.apply(state)
-                        .get(walk.index)
-                        .write(Packer.discarding(walk), walk));
+                survey.add(
+                        state,
+                        Set.of(),
+                        walk -> copies.apply(state).get(walk.index).write(Packer.discarding(walk), walk));
             }
             return survey;
         };

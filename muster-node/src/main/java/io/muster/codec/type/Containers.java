@@ -218,13 +218,12 @@ public final class Containers {
     /** Returns the comparator of a sorted container, or null if it uses the natural order or is not sorted. */
     @SuppressWarnings("unchecked")
     public static @Nullable Comparator<Object> comparator(@Nullable Object model) {
-        Comparator<?> found =
-                switch (model) {
-                    case SortedSet<?> set -> set.comparator();
-                    case SortedMap<?, ?> map -> map.comparator();
-                    case PriorityQueue<?> queue -> queue.comparator();
-                    case null, default -> null;
-                };
+        Comparator<?> found = switch (model) {
+            case SortedSet<?> set -> set.comparator();
+            case SortedMap<?, ?> map -> map.comparator();
+            case PriorityQueue<?> queue -> queue.comparator();
+            case null, default -> null;
+        };
         return (Comparator<Object>) found;
     }
 

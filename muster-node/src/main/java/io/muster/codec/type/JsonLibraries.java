@@ -257,8 +257,10 @@ public final class JsonLibraries {
         Object decimals = features.getField("USE_BIG_DECIMAL_FOR_FLOATS").get(null);
         Object exact = call(readers.getMethod("with", features), reader, decimals);
         Method read = readers.getMethod("readTree", String.class);
-        JsonBinding binding = new Binding((value, _) -> value.toString(), (json, type) -> TypeVariables.erasure(type)
-                .cast(call(read, fitsDoubles(JsonText.parseState(json)) ? reader : exact, json)));
+        JsonBinding binding = new Binding(
+                (value, _) -> value.toString(),
+                (json, type) -> TypeVariables.erasure(type)
+                        .cast(call(read, fitsDoubles(JsonText.parseState(json)) ? reader : exact, json)));
         made.put(node, binding);
         return binding;
     }

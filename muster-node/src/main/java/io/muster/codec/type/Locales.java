@@ -72,12 +72,11 @@ public final class Locales {
         String marker = ("-" + extensions).contains("-x-") ? "lvariant-" : "x-lvariant-";
         String variant = parts.get(2).isEmpty() ? "" : marker + parts.get(2).replace('_', '-');
         // A tag that begins with "und" has no language, but its second part can name that language.
-        String language =
-                switch (parts.get(0)) {
-                    case "" -> "und";
-                    case "und" -> "zz-und";
-                    default -> parts.get(0);
-                };
+        String language = switch (parts.get(0)) {
+            case "" -> "und";
+            case "und" -> "zz-und";
+            default -> parts.get(0);
+        };
         return Locale.forLanguageTag(Stream.of(language, parts.get(3), parts.get(1), extensions, variant)
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("-")));

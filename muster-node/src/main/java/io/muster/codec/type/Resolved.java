@@ -37,18 +37,17 @@ public record Resolved(Class<?> raw, List<Resolved> arguments) {
 
     /** Resolves a type. {@code scope} gives the values of its type variables. */
     public static Resolved of(Type type, Map<TypeVariable<?>, Resolved> scope) throws OpenTypeException {
-        Resolved resolved =
-                switch (type) {
-                    case Class<?> plain -> ofClass(plain, scope);
-                    case ParameterizedType generic -> ofGeneric(generic, scope);
-                    case GenericArrayType array -> ofArray(of(array.getGenericComponentType(), scope));
-                    case TypeVariable<?> variable -> {
-                        Resolved bound = scope.get(variable);
-                        yield bound != null ? bound : ofBound(variable, scope);
-                    }
-                    case WildcardType wildcard -> ofWildcard(wildcard, scope);
-                    default -> throw new OpenTypeException("unknown kind of type " + type);
-                };
+        Resolved resolved = switch (type) {
+            case Class<?> plain -> ofClass(plain, scope);
+            case ParameterizedType generic -> ofGeneric(generic, scope);
+            case GenericArrayType array -> ofArray(of(array.getGenericComponentType(), scope));
+            case TypeVariable<?> variable -> {
+                Resolved bound = scope.get(variable);
+                yield bound != null ? bound : ofBound(variable, scope);
+            }
+            case WildcardType wildcard -> ofWildcard(wildcard, scope);
+            default -> throw new OpenTypeException("unknown kind of type " + type);
+        };
         if (resolved.nesting() > NESTING_MAX) {
             throw new OpenTypeException("type arguments expand infinitely");
         }

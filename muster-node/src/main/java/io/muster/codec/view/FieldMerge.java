@@ -79,12 +79,11 @@ public final class FieldMerge {
 
     private Object copyOf(Object container, Object instance) {
         Object content = new Wrappers().unwrap(container).target();
-        Object copy =
-                switch (content) {
-                    case SortedMap<?, ?> map when container instanceof Map -> new TreeMap<>(map.comparator());
-                    case SortedSet<?> set when container instanceof Set -> new TreeSet<>(set.comparator());
-                    default -> Objects.requireNonNull(shape.missing());
-                };
+        Object copy = switch (content) {
+            case SortedMap<?, ?> map when container instanceof Map -> new TreeMap<>(map.comparator());
+            case SortedSet<?> set when container instanceof Set -> new TreeSet<>(set.comparator());
+            default -> Objects.requireNonNull(shape.missing());
+        };
         if (copy instanceof Map<?, ?> map) {
             ((Map<Object, Object>) map).putAll((Map<?, ?>) container);
         } else {

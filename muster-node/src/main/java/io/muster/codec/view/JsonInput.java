@@ -339,15 +339,14 @@ final class JsonInput {
     }
 
     private static IllegalArgumentException expected(String path, String what, @Nullable Object tree) {
-        String found =
-                switch (tree) {
-                    case null -> "null";
-                    case Map<?, ?> _ -> "an object";
-                    case List<?> _ -> "an array";
-                    case String _ -> "a string";
-                    case Number _ -> "a number";
-                    default -> "a boolean";
-                };
+        String found = switch (tree) {
+            case null -> "null";
+            case Map<?, ?> _ -> "an object";
+            case List<?> _ -> "an array";
+            case String _ -> "a string";
+            case Number _ -> "a number";
+            default -> "a boolean";
+        };
         return new IllegalArgumentException(path + ": expected " + what + ", found " + found + ". Correct the value");
     }
 }

@@ -43,14 +43,22 @@ final class JsonScalars {
         add(String.class, "a string", text -> text);
         add(Boolean.class, "true or false", JsonScalars::bool);
         add(Character.class, "one character", JsonScalars::character);
-        add(Byte.class, whole(Byte.MIN_VALUE, Byte.MAX_VALUE), text -> number(text)
-                .byteValueExact());
-        add(Short.class, whole(Short.MIN_VALUE, Short.MAX_VALUE), text -> number(text)
-                .shortValueExact());
-        add(Integer.class, whole(Integer.MIN_VALUE, Integer.MAX_VALUE), text -> number(text)
-                .intValueExact());
-        add(Long.class, whole(Long.MIN_VALUE, Long.MAX_VALUE), text -> number(text)
-                .longValueExact());
+        add(
+                Byte.class,
+                whole(Byte.MIN_VALUE, Byte.MAX_VALUE),
+                text -> number(text).byteValueExact());
+        add(
+                Short.class,
+                whole(Short.MIN_VALUE, Short.MAX_VALUE),
+                text -> number(text).shortValueExact());
+        add(
+                Integer.class,
+                whole(Integer.MIN_VALUE, Integer.MAX_VALUE),
+                text -> number(text).intValueExact());
+        add(
+                Long.class,
+                whole(Long.MIN_VALUE, Long.MAX_VALUE),
+                text -> number(text).longValueExact());
         add(Float.class, "a number in the range of float", text -> inRange(text, Float.valueOf(text)));
         add(Double.class, "a number in the range of double", text -> inRange(text, Double.valueOf(text)));
         add(BigInteger.class, "a whole number", text -> number(text).toBigIntegerExact());

@@ -39,8 +39,9 @@ record FileAudit(String member, Map<Integer, Long> erased) {
     List<Holder> of(LogDevice device, Path directory) {
         List<String> unsafe = Stream.concat(
                         list(device, directory, "").stream().filter(name -> !DIRECTORIES.contains(name)),
-                        DIRECTORIES.stream().flatMap(sub -> list(device, directory, sub).stream()
-                                .map(name -> sub + "/" + name)))
+                        DIRECTORIES.stream()
+                                .flatMap(sub ->
+                                        list(device, directory, sub).stream().map(name -> sub + "/" + name)))
                 .filter(name -> !isSafe(name))
                 .sorted()
                 .toList();

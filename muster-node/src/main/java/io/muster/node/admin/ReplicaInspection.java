@@ -164,8 +164,8 @@ final class ReplicaInspection {
     Administration.StateExcerpt state(String prefix, int limit) {
         checkLimit(limit);
         requireState(group);
-        return group.handle()
-                .read(Consistency.LOCAL, call.remaining(), (ReplicaQuery<Administration.StateExcerpt>) () -> {
+        return group.handle().read(Consistency.LOCAL, call.remaining(), (ReplicaQuery<Administration.StateExcerpt>)
+                () -> {
                     String json = group.state().handler().showState(prefix, limit);
                     if (json == null) {
                         throw unshown(group, "it is not kept in fields that Muster saves. Query it in the application");

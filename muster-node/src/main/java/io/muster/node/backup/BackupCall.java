@@ -96,7 +96,8 @@ public final class BackupCall {
     <T> T runUninterruptibly(Supplier<T> access) {
         Thread caller = Thread.currentThread();
         CompletableFuture<T> result = CompletableFuture.supplyAsync(
-                access, task -> parts.environment().runFileTask("muster-backup", () -> {
+                access,
+                task -> parts.environment().runFileTask("muster-backup", () -> {
                     task.run();
                     LockSupport.unpark(caller);
                 }));

@@ -106,7 +106,8 @@ public final class NodeSessions {
         }
         return refusal.commandId().isEmpty()
                 ? refusal
-                : RefusalKind.of(refusal).overload(refusal.limit(), refusal.retryAfter().orElseThrow(), spareId(timeout, now));
+                : RefusalKind.of(refusal)
+                        .overload(refusal.limit(), refusal.retryAfter().orElseThrow(), spareId(timeout, now));
     }
 
     private synchronized CommandId spareId(Duration timeout, long now) {

@@ -87,10 +87,14 @@ public enum RefusalCode {
 
     /** The phrases by which a leader's message names a kind that its number does not tell. */
     private static final Map<String, RefusalKind> KINDS = Map.of(
-            DEADLINE_PHRASE, RefusalKind.DEADLINE,
-            HeapBudget.FULL_PHRASE, RefusalKind.HEAP,
-            KEYS_FULL_PHRASE, RefusalKind.STORED,
-            BACKLOG_PHRASE, RefusalKind.STORED);
+            DEADLINE_PHRASE,
+            RefusalKind.DEADLINE,
+            HeapBudget.FULL_PHRASE,
+            RefusalKind.HEAP,
+            KEYS_FULL_PHRASE,
+            RefusalKind.STORED,
+            BACKLOG_PHRASE,
+            RefusalKind.STORED);
 
     private final int number;
     private final String start;

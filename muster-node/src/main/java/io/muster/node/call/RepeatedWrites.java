@@ -130,7 +130,8 @@ public final class RepeatedWrites {
         refuses = refusesUntil - now > 0;
         try {
             List<byte[]> commands = Envelope.commands(envelope.toArray());
-            ApplicationBuild build = decodesUntil - now > 0 ? HandlerTraits.of(handler).build() : null;
+            ApplicationBuild build =
+                    decodesUntil - now > 0 ? HandlerTraits.of(handler).build() : null;
             for (byte[] command : commands) {
                 if (build != null && build.rejection(command) != null) {
                     recordRejection();

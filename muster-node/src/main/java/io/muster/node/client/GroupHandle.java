@@ -228,8 +228,7 @@ public final class GroupHandle implements Group {
         String traceParent = span == null ? null : metrics.telemetry().announcement(span);
         Submitted call = send(command, options, entry, named, traceParent);
         if (span != null) {
-            var _ = call.future.whenComplete(
-                    (_, failure) -> span.end(failure == null ? null : failure.getMessage()));
+            var _ = call.future.whenComplete((_, failure) -> span.end(failure == null ? null : failure.getMessage()));
         }
         return call;
     }
@@ -264,9 +263,7 @@ public final class GroupHandle implements Group {
     }
 
     private CallSlots slotsFor(byte[] command) {
-        return admission.isHalfFull() && HandlerTraits.of(handler).service().isUrgent(command)
-                ? urgent
-                : admission;
+        return admission.isHalfFull() && HandlerTraits.of(handler).service().isUrgent(command) ? urgent : admission;
     }
 
     private Name name(@Nullable CommandId given) {

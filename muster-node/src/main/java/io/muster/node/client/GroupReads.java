@@ -191,12 +191,11 @@ public final class GroupReads {
             if (lease != null) {
                 return GroupReads.this.ask(ReadCall.Need.INDEX, lease.index(), deadline, mayRun, waits);
             }
-            ReadCall.Need need =
-                    switch (level) {
-                        case LEASE -> ReadCall.Need.LEADER;
-                        case SESSION -> readLeases.known() ? ReadCall.Need.SEEN : ReadCall.Need.QUORUM;
-                        case LINEARIZABLE, BOUNDED, LOCAL -> ReadCall.Need.QUORUM;
-                    };
+            ReadCall.Need need = switch (level) {
+                case LEASE -> ReadCall.Need.LEADER;
+                case SESSION -> readLeases.known() ? ReadCall.Need.SEEN : ReadCall.Need.QUORUM;
+                case LINEARIZABLE, BOUNDED, LOCAL -> ReadCall.Need.QUORUM;
+            };
             confirmed = true;
             return GroupReads.this.ask(need, seen, deadline, mayRun, waits);
         }

@@ -72,7 +72,10 @@ final class WriteResender {
         timeouts = 0;
         RefusalKind kind = RefusalKind.of(failure);
         return kind.isLoadOrHeap()
-                && wait.pause(failure.getMessage(), kind == RefusalKind.HEAP, failure.retryAfter().orElse(Duration.ZERO));
+                && wait.pause(
+                        failure.getMessage(),
+                        kind == RefusalKind.HEAP,
+                        failure.retryAfter().orElse(Duration.ZERO));
     }
 
     /** A refusal says nothing about an earlier send. A conflict does, because every send has the same command. */

@@ -204,7 +204,8 @@ final class CheckpointHistory {
     }
 
     private boolean isHashedLater() {
-        return Boolean.TRUE.equals(attempt(lease(), HandlerTraits.of(state.handler()).state()::isHashedLater));
+        return Boolean.TRUE.equals(
+                attempt(lease(), HandlerTraits.of(state.handler()).state()::isHashedLater));
     }
 
     private CopyBudget.Lease lease() {
@@ -357,9 +358,11 @@ final class CheckpointHistory {
 
     /** Estimates the bytes that a digest must hash on the applier, while calls wait. */
     private long bytes() {
-        Long bytes = attempt(lease(), () -> HandlerTraits.of(state.handler()).state().stateObjects().stream()
-                .mapToLong(each -> each.state().bytesHashedAtOnce(each.instance()))
-                .sum());
+        Long bytes = attempt(
+                lease(),
+                () -> HandlerTraits.of(state.handler()).state().stateObjects().stream()
+                        .mapToLong(each -> each.state().bytesHashedAtOnce(each.instance()))
+                        .sum());
         return bytes == null ? 0 : bytes;
     }
 

@@ -165,12 +165,11 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
     }
 
     Answer apply(Order order) {
-        Answer answer =
-                switch (order) {
-                    case Create create -> create(create);
-                    case Delete delete -> delete(delete);
-                    case Left left -> left(left);
-                };
+        Answer answer = switch (order) {
+            case Create create -> create(create);
+            case Delete delete -> delete(delete);
+            case Left left -> left(left);
+        };
         version.incrementAndGet();
         return answer;
     }

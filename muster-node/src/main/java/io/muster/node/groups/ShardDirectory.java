@@ -78,9 +78,11 @@ public final class ShardDirectory {
     public static @Nullable ShardDirectory open(
             NodeAccess node, GroupTable table, StatusView view, NodeStorage storage) {
         ReplicaFloors floors = ReplicaFloors.read(storage.files());
-        table.staticGroups().values().forEach(group -> group.driver()
-                .placement()
-                .floor(floors.floor(group.driver().id())));
+        table.staticGroups()
+                .values()
+                .forEach(group -> group.driver()
+                        .placement()
+                        .floor(floors.floor(group.driver().id())));
         return node.ports().config().client()
                         || table.commonGroups().size() == table.staticGroups().size()
                 ? null
@@ -102,9 +104,11 @@ public final class ShardDirectory {
                 .forEach(group -> shards.put(group.driver().id(), group));
         LEADERS.serve(requests, this::receive);
         Telemetry telemetry = node.ports().metrics().telemetry();
-        telemetry.gauge("muster_shards_held", () -> shards.values().stream()
-                .filter(group -> group.driver().placement().holds())
-                .count());
+        telemetry.gauge(
+                "muster_shards_held",
+                () -> shards.values().stream()
+                        .filter(group -> group.driver().placement().holds())
+                        .count());
     }
 
     /**

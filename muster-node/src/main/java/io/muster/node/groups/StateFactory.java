@@ -65,7 +65,8 @@ public record StateFactory(NodeAccess node, BuildsFile builds, KeptSnapshots kep
         CommandHandler handler = state.handler();
         handler.opened(stored.index(), stored.term());
         if (!name.startsWith("muster-")
-                && (HandlerTraits.of(handler).build() != null || HandlerTraits.of(handler).code() != null)) {
+                && (HandlerTraits.of(handler).build() != null
+                        || HandlerTraits.of(handler).code() != null)) {
             boolean unlimited = config().preset() == Preset.DEVELOPMENT;
             state.guardWith(ApplyGate.open(
                     stored,
@@ -79,7 +80,8 @@ public record StateFactory(NodeAccess node, BuildsFile builds, KeptSnapshots kep
 
     private GroupStateMachine replicaState(
             String name, int id, CommandHandler handler, Watches waiting, Restored restored) {
-        ApplicationCode code = id > 0 && !config().client() ? HandlerTraits.of(handler).code() : null;
+        ApplicationCode code =
+                id > 0 && !config().client() ? HandlerTraits.of(handler).code() : null;
         if (code == null) {
             return new GroupStateMachine(name, handler, waiting.notices());
         }

@@ -100,26 +100,32 @@ public final class NodeHistory implements History {
 
     @Override
     public List<History.Span> spans(Duration timeout) {
-        return run(statuses, timeout, allowance -> sources.values().stream()
-                .flatMap(source -> new Timeline(source.log, source.archive, allowance)
-                        .starts().stream()
-                                .filter(start -> start.millis() > 0)
-                                .limit(1)
-                                .map(start -> new History.Span(
-                                        source.log.name(),
-                                        start.index(),
-                                        Instant.ofEpochMilli(start.millis()),
-                                        source.archive.bytes(),
-                                        retention.shortened())))
-                .toList());
+        return run(
+                statuses,
+                timeout,
+                allowance -> sources.values().stream()
+                        .flatMap(source -> new Timeline(source.log, source.archive, allowance)
+                                .starts().stream()
+                                        .filter(start -> start.millis() > 0)
+                                        .limit(1)
+                                        .map(start -> new History.Span(
+                                                source.log.name(),
+                                                start.index(),
+                                                Instant.ofEpochMilli(start.millis()),
+                                                source.archive.bytes(),
+                                                retention.shortened())))
+                        .toList());
     }
 
     @Override
     public History.WritePage writes(String group, Rewindable code, History.Search search, Duration timeout) {
         Source source = source(group);
         // Decoding runs constructors of the application, which may ask for the time.
-        return run(searches, timeout, allowance -> new ProbeScope()
-                .run(new WriteSearch(new Timeline(source.log, source.archive, allowance), code, search)::run));
+        return run(
+                searches,
+                timeout,
+                allowance -> new ProbeScope()
+                        .run(new WriteSearch(new Timeline(source.log, source.archive, allowance), code, search)::run));
     }
 
     @Override

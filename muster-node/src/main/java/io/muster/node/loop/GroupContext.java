@@ -41,7 +41,8 @@ public record GroupContext(
         WriteGate gate = state instanceof WriteGate released ? released : WriteGate.OPEN;
         BooleanSupplier caughtUp = () -> state.term() >= term.getAsLong();
         LongSupplier clock = () -> Math.max(
-                node.peerAdmission().clockGuard().clock().millis(), state.state().logMillis());
+                node.peerAdmission().clockGuard().clock().millis(),
+                state.state().logMillis());
         var keys = new KeyAdmission(state::keys, node.metrics().keyBudget(), KeyAdmission.WEIGHT_MAX, clock, caughtUp);
         var heap = new HeapAdmission(name, handler, node.metrics().heapBudget(), environment::nanoTime);
         var compatibility = new CommandCompatibility(node, handler, schemas, this::isRollingOut);

@@ -140,8 +140,8 @@ public final class GroupDriver {
                 coordinator.placement(),
                 rules.admission(),
                 start.seed());
-        ForwardedWriteReplies answers =
-                new ForwardedWriteReplies(groupContext.id(), groupContext.node(), coordinator.placement(), rules.admission());
+        ForwardedWriteReplies answers = new ForwardedWriteReplies(
+                groupContext.id(), groupContext.node(), coordinator.placement(), rules.admission());
         this.outcomes = new WriteOutcomes(calls, answers);
         this.reads = new PendingReads(groupContext.node(), start.seed(), this::step, this::reading, readLeases);
         this.placement = new ReplicaPlacement(groupContext, calls, coordinator);
@@ -152,9 +152,7 @@ public final class GroupDriver {
                 () -> replica.members(),
                 () -> placement.mayVote(replica));
         this.generations = new GenerationFence(
-                groupContext.name(),
-                groupContext.node().config().timing().electionTimeout(),
-                this::status);
+                groupContext.name(), groupContext.node().config().timing().electionTimeout(), this::status);
         this.leadership = new LeadershipTracker(groupContext, events, coordinator.placement());
         this.forwarded = new ForwardedWrites(leadership, coordinator, proposals, queue, answers);
         open(start.restored());
@@ -499,8 +497,7 @@ public final class GroupDriver {
                 outlets.writeBatch().add(write);
             }
             case Effect.Send send -> {
-                if (fence.maySend(send.message())
-                        && voids.passes(send.message())) {
+                if (fence.maySend(send.message()) && voids.passes(send.message())) {
                     outlets.send(send.message());
                 }
             }

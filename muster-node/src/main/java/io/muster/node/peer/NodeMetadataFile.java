@@ -166,10 +166,11 @@ public final class NodeMetadataFile {
                         | (metadata.fullyJoined() ? FULLY_JOINED : 0));
         slot.putInt(44, metadata.peers().size()).putLong(READMISSION_VERSION, metadata.readmissionVersion());
         slot.position(HEAD);
-        metadata.peers().forEach((key, peer) -> slot.putLong(key)
-                .putLong(peer.directoryId())
-                .putLong(peer.starts())
-                .putLong(peer.incarnation()));
+        metadata.peers()
+                .forEach((key, peer) -> slot.putLong(key)
+                        .putLong(peer.directoryId())
+                        .putLong(peer.starts())
+                        .putLong(peer.incarnation()));
         metadata.peers().values().stream()
                 .limit((INCARNATIONS - slot.position()) / Integer.BYTES)
                 .forEach(peer -> slot.putInt(peer.services()));

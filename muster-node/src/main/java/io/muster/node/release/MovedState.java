@@ -172,7 +172,10 @@ public final class MovedState {
     private @Nullable CodeOutline own(@Nullable String group) {
         return group == null
                 ? null
-                : built.computeIfAbsent(group, name -> CodeOutline.of(HandlerTraits.of(Objects.requireNonNull(handlers.get(name))).build()));
+                : built.computeIfAbsent(
+                        group,
+                        name -> CodeOutline.of(HandlerTraits.of(Objects.requireNonNull(handlers.get(name)))
+                                .build()));
     }
 
     private static Map<String, List<String>> holders(@Nullable CodeOutline outline) {

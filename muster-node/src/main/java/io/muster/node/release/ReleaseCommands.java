@@ -43,8 +43,10 @@ public final class ReleaseCommands {
 
     /** Returns the id of a reachable node of the active release, from which this standby can borrow a snapshot. */
     public String snapshotSource() {
-        await("no node of the active release could be reached", () -> {}, () -> !group.readers()
-                .isEmpty());
+        await(
+                "no node of the active release could be reached",
+                () -> {},
+                () -> !group.readers().isEmpty());
         return group.readers().stream().findFirst().orElseGet(this::snapshotSource);
     }
 

@@ -58,7 +58,10 @@ final class ReleaseRequests {
 
     /** Returns the release that a node has named, or 0 if it has not answered. */
     static long release(Asked<byte[]> asked) {
-        return asked.now().answer().map(answer -> new Unpacker(answer).integer()).orElse(0L);
+        return asked.now()
+                .answer()
+                .map(answer -> new Unpacker(answer).integer())
+                .orElse(0L);
     }
 
     /** Returns what follows the release in a node's answer, or null if nothing does or it has not answered. */

@@ -77,7 +77,9 @@ public final class StoredDataCheck {
     }
 
     private @Nullable String check(String group, int id, CommandHandler handler) {
-        CodeOutline found = group.startsWith("muster-") || config.client() ? null : CodeOutline.of(HandlerTraits.of(handler).build());
+        CodeOutline found = group.startsWith("muster-") || config.client()
+                ? null
+                : CodeOutline.of(HandlerTraits.of(handler).build());
         if (found == null) {
             boolean lostItsCode = thorough && outlines.active(id) != 0 && !Generation.hasEnded(storage.restored(id));
             return lostItsCode ? "it has no replicated bean left" : null;
@@ -101,9 +103,10 @@ public final class StoredDataCheck {
         long directoryId = storage.metadata().metadata().directoryId();
         List<Long> starts = storage.metadata().metadata().incarnations();
         if (starts.size() > 1) {
-            outlines.keepFingerprint(id, starts.get(1) ^ directoryId, () -> new BuildsFile(storage.files(), directoryId)
-                    .of(id)
-                    .build());
+            outlines.keepFingerprint(
+                    id,
+                    starts.get(1) ^ directoryId,
+                    () -> new BuildsFile(storage.files(), directoryId).of(id).build());
         }
         outlines.put(id, OutlineFile.LAST_BUILD, encoded);
         return null;

@@ -202,9 +202,7 @@ public final class ReplicaReads {
         CommandHandler handler = group.state().handler();
         ApplicationCode code = HandlerTraits.of(handler).code();
         TypedStateMachine typed = ForwardingHandler.find(handler, TypedStateMachine.class);
-        byte[] result = typed != null
-                ? typed.answer(query)
-                : code == null ? null : code.query(query);
+        byte[] result = typed != null ? typed.answer(query) : code == null ? null : code.query(query);
         if (result == null) {
             throw new Declined(UNKNOWN_QUERY, "");
         }

@@ -136,8 +136,9 @@ public final class Resync {
         for (long number : new long[] {index, 1, 0, 0}) {
             out.integer(number);
         }
-        return group.host().system().withCallbacks(() -> group.requests()
-                .send(node, TOPIC, out.toByteArray(), timeout));
+        return group.host()
+                .system()
+                .withCallbacks(() -> group.requests().send(node, TOPIC, out.toByteArray(), timeout));
     }
 
     private static @Nullable SnapshotMark markIn(CompletableFuture<byte[]> answer) {

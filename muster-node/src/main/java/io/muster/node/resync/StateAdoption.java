@@ -282,14 +282,13 @@ public final class StateAdoption {
      * finish its writes. Returns false if the node is stopping.
      */
     private static boolean dispatch(GroupAccess group, Step step, Runnable task) {
-        boolean done =
-                switch (step) {
-                    // The applier may be busy for longer than the PROBE timeout.
-                    case COMMIT -> runNow(task);
-                    case BUILD, STANDBY, WAITING -> group.isRunningWrite() && runNow(task);
-                    case REPLACE -> group.preemptWrite(task);
-                    case SNAPSHOT, CHOOSE -> false;
-                };
+        boolean done = switch (step) {
+            // The applier may be busy for longer than the PROBE timeout.
+            case COMMIT -> runNow(task);
+            case BUILD, STANDBY, WAITING -> group.isRunningWrite() && runNow(task);
+            case REPLACE -> group.preemptWrite(task);
+            case SNAPSHOT, CHOOSE -> false;
+        };
         return done || group.onApplier(task);
     }
 

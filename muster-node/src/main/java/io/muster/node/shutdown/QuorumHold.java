@@ -77,8 +77,7 @@ public final class QuorumHold {
             int attempt = transfers.merge(group, 1, Integer::sum);
             AdminRequest request = AdminRequest.leader(voters.get(attempt % voters.size()));
             // The next round repeats a request that is dropped or refused.
-            var _ =
-                    parts.loop().offer(new LoopRequest.Run(() -> group.driver().ask(request, _ -> {})));
+            var _ = parts.loop().offer(new LoopRequest.Run(() -> group.driver().ask(request, _ -> {})));
         }
     }
 

@@ -342,12 +342,11 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     /** Refuses a query unless this node is a replica and its applied commands cannot be dropped any more. */
     @Override
     void checkReadable(boolean local) {
-        boolean readable =
-                switch (stage()) {
-                    case SERVING -> true;
-                    case OWN_FIRST_STATE -> lastIndex() <= 1 || (local && !firstStatesDiffer());
-                    case BASE_LOADED, STANDBY, UNCONFIRMED -> false;
-                };
+        boolean readable = switch (stage()) {
+            case SERVING -> true;
+            case OWN_FIRST_STATE -> lastIndex() <= 1 || (local && !firstStatesDiffer());
+            case BASE_LOADED, STANDBY, UNCONFIRMED -> false;
+        };
         if (!readable) {
             throw new NoLocalStateException();
         }

@@ -490,28 +490,24 @@ public record NodeStorage(
 
     @SuppressWarnings("ReferenceEquality") // an exception cannot suppress itself
     private static MusterException translated(RuntimeException e) {
-        MusterException failure =
-                switch (e) {
-                    case MusterException ours -> ours;
-                    case LogDamagedException damaged ->
-                        new StorageException(
-                                StorageException.Reason.CORRUPT,
-                                Outcome.DEFINITE,
-                                String.valueOf(damaged.getMessage()),
-                                null);
-                    case LogFailedException failed
-                    when failed.full() ->
-                        new StorageException(
-                                StorageException.Reason.DISK_FULL,
-                                Outcome.DEFINITE,
-                                failed.getMessage()
-                                        + ". A start needs space for one segment; nothing was changed: free some space"
-                                        + " there, then start this node again",
-                                null);
-                    default ->
-                        new StorageException(
-                                StorageException.Reason.FAILED, Outcome.DEFINITE, String.valueOf(e.getMessage()), null);
-                };
+        MusterException failure = switch (e) {
+            case MusterException ours -> ours;
+            case LogDamagedException damaged ->
+                new StorageException(
+                        StorageException.Reason.CORRUPT, Outcome.DEFINITE, String.valueOf(damaged.getMessage()), null);
+            case LogFailedException failed
+            when failed.full() ->
+                new StorageException(
+                        StorageException.Reason.DISK_FULL,
+                        Outcome.DEFINITE,
+                        failed.getMessage()
+                                + ". A start needs space for one segment; nothing was changed: free some space"
+                                + " there, then start this node again",
+                        null);
+            default ->
+                new StorageException(
+                        StorageException.Reason.FAILED, Outcome.DEFINITE, String.valueOf(e.getMessage()), null);
+        };
         if (failure != e) {
             failure.initCause(e);
         }

@@ -238,12 +238,11 @@ public final class OfflineDataDirectory implements DataDirectory {
     }
 
     private static Finding shown(LogCheck.Finding found) {
-        Meaning meaning =
-                switch (found.meaning()) {
-                    case HARMLESS -> Meaning.HARMLESS;
-                    case LOST -> Meaning.LOST;
-                    case BLOCKED -> Meaning.BLOCKED;
-                };
+        Meaning meaning = switch (found.meaning()) {
+            case HARMLESS -> Meaning.HARMLESS;
+            case LOST -> Meaning.LOST;
+            case BLOCKED -> Meaning.BLOCKED;
+        };
         return new Finding(meaning, found.file(), found.offset(), found.what());
     }
 

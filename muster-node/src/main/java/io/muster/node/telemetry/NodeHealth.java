@@ -212,8 +212,7 @@ public final class NodeHealth {
                         + " a file of the data directory was deleted or moved while the node was running: " + message
                         + ". Stop the node, then move the directory back or start with an empty one";
             case LogFailedException _ -> StorageException.Reason.FAILED.code() + " the log has failed: " + message;
-            case LogDamagedException _ ->
-                StorageException.Reason.CORRUPT.code() + " the log is damaged: " + message;
+            case LogDamagedException _ -> StorageException.Reason.CORRUPT.code() + " the log is damaged: " + message;
             case SnapshotDamagedException _ ->
                 StorageException.Reason.CORRUPT.code() + " a snapshot is damaged: " + message
                         + ". Restart this node: it gets its data from the others";

@@ -74,8 +74,7 @@ final class CoarseParking {
         }
         Thread self = Thread.currentThread();
         CompletableFuture<Boolean> givenUp = new CompletableFuture<>();
-        var _ =
-                CompletableFuture.anyOf(future, givenUp).whenComplete((_, _) -> LockSupport.unpark(self));
+        var _ = CompletableFuture.anyOf(future, givenUp).whenComplete((_, _) -> LockSupport.unpark(self));
         long start = System.nanoTime();
         for (long left = nanos;
                 !future.isDone() && left > 0 && !self.isInterrupted();

@@ -81,7 +81,8 @@ final class TurnPeers {
             }
         }
         List<Peer> peers = new ArrayList<>();
-        for (Asked<byte[]> asked : TURN.askAll(requests, keys.keySet(), out.toByteArray(), TIMEOUT).values()) {
+        for (Asked<byte[]> asked :
+                TURN.askAll(requests, keys.keySet(), out.toByteArray(), TIMEOUT).values()) {
             String id = asked.member();
             long key = Objects.requireNonNull(keys.get(id));
             Reply<byte[]> reply = asked.await(host, TIMEOUT);

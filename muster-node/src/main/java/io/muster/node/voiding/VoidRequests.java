@@ -63,8 +63,9 @@ final class VoidRequests {
     }
 
     private static CompletableFuture<byte[]> send(GuardedGroup group, String node, Packer request) {
-        return group.host().system().withCallbacks(() -> group.requests()
-                .send(node, Resync.TOPIC, request.toByteArray(), TIMEOUT));
+        return group.host()
+                .system()
+                .withCallbacks(() -> group.requests().send(node, Resync.TOPIC, request.toByteArray(), TIMEOUT));
     }
 
     /** Passes a proposal to the leader. Only the leader's own proposals can excuse members from promising. */

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 public record EntryStamp(
-        MusterConfig config, WorkSource work, WriteGate gate, KeyAdmission keys, @Nullable SecretRenewal secrets) {
+        MusterConfig config,
+        WorkSource work,
+        WriteGate gate,
+        KeyAdmission keys,
+        @Nullable SecretRenewal secrets) {
 
     /** Returns a COMMAND envelope with its marks. */
     public byte[] mark(byte[] envelope) {

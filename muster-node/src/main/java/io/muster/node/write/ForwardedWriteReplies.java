@@ -32,8 +32,7 @@ public final class ForwardedWriteReplies {
     private final LeaderPlacement placement;
     private final WriteAdmission admission;
 
-    public ForwardedWriteReplies(
-            int group, NodePorts node, LeaderPlacement placement, WriteAdmission admission) {
+    public ForwardedWriteReplies(int group, NodePorts node, LeaderPlacement placement, WriteAdmission admission) {
         this.group = group;
         this.node = node;
         this.placement = placement;

@@ -75,7 +75,8 @@ public final class HeapAdmission {
         if (!beans && envelope.size() > HeapBudget.SMALL_WRITE_BYTES && usage.isDoubtful()) {
             return beingMeasured(id);
         }
-        boolean stores = beans && !commands.stream().allMatch(HandlerTraits.of(handler).work()::storesNothing);
+        boolean stores =
+                beans && !commands.stream().allMatch(HandlerTraits.of(handler).work()::storesNothing);
         if (!stores && key == null) {
             return null;
         }
@@ -103,7 +104,8 @@ public final class HeapAdmission {
 
     /** Returns a refusal after which the caller's node sends the write again, until its deadline. */
     private static MusterException beingMeasured(@Nullable CommandId id) {
-        return RefusalKind.HEAP.mark(new NotReadyException(Phase.RUNNING, HeapBudget.FULL_PHRASE + " is being measured", id));
+        return RefusalKind.HEAP.mark(
+                new NotReadyException(Phase.RUNNING, HeapBudget.FULL_PHRASE + " is being measured", id));
     }
 
     private boolean takeRate(List<byte[]> commands, long heap) {

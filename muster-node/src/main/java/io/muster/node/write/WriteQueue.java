@@ -101,7 +101,8 @@ public final class WriteQueue {
         } else if (write.id() == null && hasNoRoomForForwarded()) {
             refuse(
                     write,
-                    RefusalKind.FORWARDED, RefusalCode.FORWARDED_PHRASE + " (twice muster.limits.inflight-bytes)",
+                    RefusalKind.FORWARDED,
+                    RefusalCode.FORWARDED_PHRASE + " (twice muster.limits.inflight-bytes)",
                     waiting.getFirst().since,
                     now);
         } else if (waiting.isEmpty() && !isLogFull(now)) {

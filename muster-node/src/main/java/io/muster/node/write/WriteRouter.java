@@ -192,8 +192,9 @@ public final class WriteRouter {
 
     private void send(WriteCall call, long now) {
         Payload envelope = Payload.wrap(call.envelope);
-        MusterException refusal =
-                call.kind == EntryKind.COMMAND ? admission.compatibility().refusalToForward(leader, call.id, envelope) : null;
+        MusterException refusal = call.kind == EntryKind.COMMAND
+                ? admission.compatibility().refusalToForward(leader, call.id, envelope)
+                : null;
         if (refusal != null) {
             refused(call, refusal, now);
             return;

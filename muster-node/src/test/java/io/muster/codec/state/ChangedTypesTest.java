@@ -251,8 +251,9 @@ class ChangedTypesTest {
         assertEquals(
                 "value: at byte 12: string expected, found format 0x7. If the type of Named.id has changed, restore it,"
                         + " or add a member with a new name and convert",
-                assertThrows(MalformedValueException.class, () -> codec(After.class)
-                                .decode(bytes))
+                assertThrows(
+                                MalformedValueException.class,
+                                () -> codec(After.class).decode(bytes))
                         .getMessage());
     }
 

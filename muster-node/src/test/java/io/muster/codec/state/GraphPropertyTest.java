@@ -138,12 +138,11 @@ class GraphPropertyTest {
                 new ArrayList<>(List.of(roots.stream().map(id).toList().toString()));
         while (!open.isEmpty()) {
             Page page = open.remove();
-            String target =
-                    switch (page.target) {
-                        case Anchor anchor -> "anchor " + id.apply(anchor.page());
-                        case Label label -> "label " + id.apply(label.pages.getFirst());
-                        case null, default -> "page " + id.apply((Page) page.target);
-                    };
+            String target = switch (page.target) {
+                case Anchor anchor -> "anchor " + id.apply(anchor.page());
+                case Label label -> "label " + id.apply(label.pages.getFirst());
+                case null, default -> "page " + id.apply((Page) page.target);
+            };
             lines.add(List.of(
                             page.id,
                             id.apply(page.parent),

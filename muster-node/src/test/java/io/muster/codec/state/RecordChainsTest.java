@@ -183,8 +183,9 @@ class RecordChainsTest {
         nest(board);
         var _ = save(live);
         Packer out = new Packer(new ByteArrayOutputStream());
-        assertThrows(NotEncodableException.class, () -> LiveState.forRollback(List.of(live))
-                .write(live, out));
+        assertThrows(
+                NotEncodableException.class,
+                () -> LiveState.forRollback(List.of(live)).write(live, out));
     }
 
     @Test

@@ -98,8 +98,9 @@ class ClusterFormationTest extends WithCluster {
         cluster = Cluster.started(directory, 3);
         cluster.leader().write("x");
         // The first entry has only ids; the leader adds the addresses after all members have connected.
-        Await.until("the log of n1 has all addresses", () -> cluster.running().stream()
-                .anyMatch(this::hasToldAddresses));
+        Await.until(
+                "the log of n1 has all addresses",
+                () -> cluster.running().stream().anyMatch(this::hasToldAddresses));
         cluster.converge();
         cluster.stop(0);
         cluster.with("muster.peers", "");

@@ -67,8 +67,10 @@ class DnsBootstrapTest extends WithCluster {
         assertEquals(0, cluster.get(0).leadingTerm());
         records = List.of("127.0.0.3", "127.0.0.1", "127.0.0.2");
         cluster.leader().write("one");
-        Await.until("all take part", () -> cluster.running().stream()
-                .allMatch(member -> member.status().ready()));
+        Await.until(
+                "all take part",
+                () -> cluster.running().stream()
+                        .allMatch(member -> member.status().ready()));
         cluster.converge();
 
         cluster.stop(2);
@@ -127,8 +129,10 @@ class DnsBootstrapTest extends WithCluster {
         Await.until("each has looked around some more", () -> asked.get() >= before + 12);
         assertTrue(allWaitForTheFourth(), "they are enough, and found nothing yet");
         cluster.start(3);
-        Await.until("all say that they are too many", () -> cluster.running().stream()
-                .allMatch(member -> member.reason().contains("too many to bootstrap")));
+        Await.until(
+                "all say that they are too many",
+                () -> cluster.running().stream()
+                        .allMatch(member -> member.reason().contains("too many to bootstrap")));
         cluster.stop(3);
         records = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
         cluster.leader().write("one");

@@ -63,12 +63,14 @@ class FormationTest extends WithCluster {
     }
 
     private void awaitMembers(int known, int reachable) {
-        Await.until(known + " members, " + reachable + " of them reachable", () -> cluster.running().stream()
-                .map(member -> member.status().members())
-                .allMatch(seen -> seen.size() == known
-                        && seen.stream()
-                                        .filter(each -> each.state() != Member.State.UNREACHABLE)
-                                        .count()
-                                == reachable));
+        Await.until(
+                known + " members, " + reachable + " of them reachable",
+                () -> cluster.running().stream()
+                        .map(member -> member.status().members())
+                        .allMatch(seen -> seen.size() == known
+                                && seen.stream()
+                                                .filter(each -> each.state() != Member.State.UNREACHABLE)
+                                                .count()
+                                        == reachable));
     }
 }

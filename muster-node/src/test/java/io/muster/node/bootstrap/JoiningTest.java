@@ -126,8 +126,10 @@ class JoiningTest extends WithCluster {
         cluster.stop(dead);
         cluster.start(3);
         awaitRole("n4", Member.Role.VOTER);
-        Await.until("the dead one is gone", () -> cluster.running().stream()
-                .allMatch(m -> m.status().members().size() == 3));
+        Await.until(
+                "the dead one is gone",
+                () -> cluster.running().stream()
+                        .allMatch(m -> m.status().members().size() == 3));
         assertEquals(Member.Role.LEAVING, role(leader, "n" + (dead + 1)), "it is no member any more");
         cluster.converge();
     }
@@ -144,8 +146,9 @@ class JoiningTest extends WithCluster {
         for (int i = 0; i < 100; i++) {
             leader.write("line " + i);
         }
-        Await.until("there is a snapshot", () -> cluster.running().stream()
-                .allMatch(m -> m.status().snapshotIndex() > 60));
+        Await.until(
+                "there is a snapshot",
+                () -> cluster.running().stream().allMatch(m -> m.status().snapshotIndex() > 60));
         Cluster.Member fourth = cluster.start(3);
         awaitRole("n4", Member.Role.VOTER);
         Await.until("it is ready", () -> fourth.status().ready());

@@ -67,9 +67,11 @@ class ReadLevelsTest extends WithCluster {
         leader.write("x");
         ReadOptions byLease = ReadOptions.of(Consistency.LEASE, Cluster.TIMEOUT);
         for (int i = 0; i < 20_000; i++) {
-            assertEquals(1, group(leader).<Integer>read(byLease, () -> leader.journal()
-                    .lines()
-                    .size()));
+            assertEquals(
+                    1,
+                    group(leader)
+                            .<Integer>read(
+                                    byLease, () -> leader.journal().lines().size()));
         }
         assertEquals(20_000, metric(leader, "muster_read_total{consistency=\"lease\"}"));
         // On a busy machine the event loop may renew the lease too late.

@@ -141,8 +141,9 @@ class DivergenceTest {
                         Arrays.stream(machines).mapToLong(machine -> machine.lastIndex))
                 .max()
                 .orElseThrow();
-        Await.until("all have applied " + index, () -> Arrays.stream(nodes)
-                .allMatch(node -> node.status().appliedIndex() >= index));
+        Await.until(
+                "all have applied " + index,
+                () -> Arrays.stream(nodes).allMatch(node -> node.status().appliedIndex() >= index));
         return index;
     }
 
@@ -167,8 +168,7 @@ class DivergenceTest {
         startAll();
         // More than one chunk.
         for (int i = 0; i < 4; i++) {
-            Integer _ =
-                    nodes[0].group(Cluster.GROUP).write(new Add("large" + i, "x".repeat(200_000)), Cluster.TIMEOUT);
+            Integer _ = nodes[0].group(Cluster.GROUP).write(new Add("large" + i, "x".repeat(200_000)), Cluster.TIMEOUT);
         }
         add("a");
         converged();
@@ -180,8 +180,9 @@ class DivergenceTest {
         Await.until("n3 is repaired", () -> metric(2, "muster_divergence_repairs_total") == 1);
         assertEquals(2, count(2, "a"));
         assertEquals(1, count(2, "b"));
-        Await.until("n3 has reported", () -> differences().stream()
-                .anyMatch(each -> each.node().equals("n3")));
+        Await.until(
+                "n3 has reported",
+                () -> differences().stream().anyMatch(each -> each.node().equals("n3")));
         ClusterEvent.Diverged event = differences().stream()
                 .filter(each -> each.node().equals("n3"))
                 .findFirst()

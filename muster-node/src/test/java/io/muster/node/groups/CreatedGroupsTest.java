@@ -128,8 +128,10 @@ class CreatedGroupsTest extends WithCluster {
         assertEquals(Reason.GONE, reason(() -> read(group)));
         assertEquals(Reason.GONE, reason(() -> group.read(Consistency.LOCAL, Cluster.TIMEOUT, () -> 0)));
         assertEquals(Reason.GONE, reason(group::status));
-        Await.until("it is gone from all", () -> cluster.running().stream()
-                .noneMatch(member -> member.node().groups().contains(TENANT)));
+        Await.until(
+                "it is gone from all",
+                () -> cluster.running().stream()
+                        .noneMatch(member -> member.node().groups().contains(TENANT)));
         assertEquals(Reason.GONE, reason(() -> cluster.get(0).node().group(TENANT)));
         Await.until("events tell of it", () -> events.stream().anyMatch(e -> e instanceof ClusterEvent.GroupDeleted));
         assertTrue(events.stream().anyMatch(e -> e instanceof ClusterEvent.GroupBegun));
@@ -378,9 +380,11 @@ class CreatedGroupsTest extends WithCluster {
         cluster.get(0).node().listen(events::add);
         cluster.awaitContact();
         cluster.stop(2);
-        Await.until("it is missed", () -> events.stream()
-                .anyMatch(event -> event instanceof ClusterEvent.MemberSuspected seen
-                        && seen.node().equals("n3")));
+        Await.until(
+                "it is missed",
+                () -> events.stream()
+                        .anyMatch(event -> event instanceof ClusterEvent.MemberSuspected seen
+                                && seen.node().equals("n3")));
         cluster.start(2);
         add(on(2), 1);
         delete(0);
@@ -437,8 +441,10 @@ class CreatedGroupsTest extends WithCluster {
         assertEquals(5, add(create(0), 5));
         cluster.start(3);
         assertEquals(5, read(on(3)));
-        Await.until("it votes there", () -> on(3).status().members().stream()
-                .anyMatch(member -> member.id().equals("n4") && member.role() == Member.Role.VOTER));
+        Await.until(
+                "it votes there",
+                () -> on(3).status().members().stream()
+                        .anyMatch(member -> member.id().equals("n4") && member.role() == Member.Role.VOTER));
         cluster.get(0).node().administration().remove("n1", Cluster.TIMEOUT);
         cluster.stop(0);
         assertEquals(6, add(on(3), 1));

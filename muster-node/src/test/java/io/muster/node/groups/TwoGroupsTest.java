@@ -96,9 +96,11 @@ class TwoGroupsTest extends WithCluster {
     @Test
     void userCodeThatBlocksInOneGroupDelaysNoOther() throws Exception {
         CompletableFuture<CommandResult> blocked = submit(cluster.get(0), Cluster.GROUP, "block");
-        Await.until("the state is blocked on every node", () -> cluster.running().stream()
-                .allMatch(
-                        member -> member.journal().blocked() && member.status().applierAgeMillis() > 20));
+        Await.until(
+                "the state is blocked on every node",
+                () -> cluster.running().stream()
+                        .allMatch(member ->
+                                member.journal().blocked() && member.status().applierAgeMillis() > 20));
         for (Cluster.Member member : cluster.running()) {
             write(member, Cluster.SECOND, "two");
         }

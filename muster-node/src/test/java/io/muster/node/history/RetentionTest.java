@@ -215,10 +215,12 @@ class RetentionTest {
     void aHistoryThatCannotBeWrittenLetsTheLogBeCompacted() {
         try (MusterNode node = start("1", "1h")) {
             write(node, 1);
-            Await.until("the first file", () -> Stream.ofNullable(
-                            directory.resolve("history").toFile().list())
-                    .flatMap(Stream::of)
-                    .anyMatch(name -> name.endsWith("-e.past")));
+            Await.until(
+                    "the first file",
+                    () -> Stream.ofNullable(
+                                    directory.resolve("history").toFile().list())
+                            .flatMap(Stream::of)
+                            .anyMatch(name -> name.endsWith("-e.past")));
             unwritable = true;
             long index = write(node, 3);
             node.administration().snapshot(GROUP, TIMEOUT);

@@ -159,12 +159,21 @@ class AdministrationTest extends WithCluster {
         assertRefused(Reason.IMPOSSIBLE, "not a member", () -> of(follower).promote("n9", Cluster.TIMEOUT));
         assertRefused(
                 Reason.IMPOSSIBLE, "does not vote", () -> of(follower).transfer(Cluster.GROUP, "n9", Cluster.TIMEOUT));
-        assertRefused(Reason.IMPOSSIBLE, "twice", () -> of(follower)
-                .change(List.of(MemberChange.remove("n1"), MemberChange.demote("n1")), Cluster.TIMEOUT));
-        assertRefused(Reason.IMPOSSIBLE, "no voter would be left", () -> of(follower)
-                .change(
-                        List.of(MemberChange.remove("n1"), MemberChange.remove("n2"), MemberChange.demote("n3")),
-                        Cluster.TIMEOUT));
+        assertRefused(
+                Reason.IMPOSSIBLE,
+                "twice",
+                () -> of(follower)
+                        .change(List.of(MemberChange.remove("n1"), MemberChange.demote("n1")), Cluster.TIMEOUT));
+        assertRefused(
+                Reason.IMPOSSIBLE,
+                "no voter would be left",
+                () -> of(follower)
+                        .change(
+                                List.of(
+                                        MemberChange.remove("n1"),
+                                        MemberChange.remove("n2"),
+                                        MemberChange.demote("n3")),
+                                Cluster.TIMEOUT));
         assertEquals(3, leader.status().members().size());
         of(follower).remove("n9", Cluster.TIMEOUT);
     }
@@ -180,8 +189,10 @@ class AdministrationTest extends WithCluster {
     void removalThatWouldLoseTheQuorumIsRefused() {
         Cluster.Member dead = cluster.others(leader).get(1);
         cluster.stop(cluster.indexOf(dead));
-        Await.until("it is missed", () -> leader.status().members().stream()
-                .anyMatch(member -> member.state() == Member.State.UNREACHABLE));
+        Await.until(
+                "it is missed",
+                () -> leader.status().members().stream()
+                        .anyMatch(member -> member.state() == Member.State.UNREACHABLE));
         assertRefused(
                 Reason.NO_MAJORITY, "1 of the voters", () -> of(leader).remove(follower.id(), Duration.ofSeconds(2)));
         of(leader).remove(dead.id(), Cluster.TIMEOUT);

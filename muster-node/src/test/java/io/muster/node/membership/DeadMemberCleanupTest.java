@@ -26,8 +26,9 @@ class DeadMemberCleanupTest {
 
     private DeadMemberCleanup of(Duration after) {
         return new DeadMemberCleanup(
-                new MusterConfig.Autopilot(true, true, after, 3), NodeKey.of("n1"), key -> away.stream()
-                        .noneMatch(id -> NodeKey.of(id) == key));
+                new MusterConfig.Autopilot(true, true, after, 3),
+                NodeKey.of("n1"),
+                key -> away.stream().noneMatch(id -> NodeKey.of(id) == key));
     }
 
     private static Membership voters(int count) {

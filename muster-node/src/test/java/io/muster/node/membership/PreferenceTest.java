@@ -55,7 +55,8 @@ class PreferenceTest extends WithCluster {
     void nodesReportWhyTheyAreNotReadyIfAllAreConfiguredNeverToLead() {
         cluster = Cluster.of(directory, 3).with("muster.leadership.preference", "observer");
         cluster.startFirst(3);
-        Await.until("it is noticed", () -> cluster.running().stream()
-                .allMatch(m -> m.reason().startsWith("MUSTER-0605")));
+        Await.until(
+                "it is noticed",
+                () -> cluster.running().stream().allMatch(m -> m.reason().startsWith("MUSTER-0605")));
     }
 }

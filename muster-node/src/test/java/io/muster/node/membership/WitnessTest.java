@@ -78,9 +78,11 @@ class WitnessTest extends WithCluster {
         // A witness forwards calls to the leader like any other node.
         assertEquals(2, witness.write("two"));
 
-        MembershipException refused = assertThrows(MembershipException.class, () -> witness.node()
-                .administration()
-                .change(List.of(MemberChange.remove("n1"), MemberChange.demote("n2")), Cluster.TIMEOUT));
+        MembershipException refused = assertThrows(
+                MembershipException.class,
+                () -> witness.node()
+                        .administration()
+                        .change(List.of(MemberChange.remove("n1"), MemberChange.demote("n2")), Cluster.TIMEOUT));
         assertTrue(String.valueOf(refused.getMessage()).contains("no voter with a state would be left"));
 
         cluster.stop(2);
@@ -111,9 +113,11 @@ class WitnessTest extends WithCluster {
         Await.until("the other one leads", () -> other.leadingTerm() > 0);
         assertEquals(50, other.read().size());
         assertEquals(51, other.write("more"));
-        Await.until("the witness was needed", () -> events.stream()
-                .anyMatch(event -> event instanceof ClusterEvent.LeaderElected elected
-                        && elected.node().equals("n3")));
+        Await.until(
+                "the witness was needed",
+                () -> events.stream()
+                        .anyMatch(event -> event instanceof ClusterEvent.LeaderElected elected
+                                && elected.node().equals("n3")));
         assertTrue(events.stream().noneMatch(event -> event instanceof ClusterEvent.LeadershipAcquired), "as a leader");
     }
 

@@ -96,8 +96,11 @@ class NodeMetadataFileTest {
 
             NodeMetadataFile second = NodeMetadataFile.open(disk, FRESH);
             disk.crashAfter(seed % 4);
-            assertThrows(CrashDevice.Crash.class, () -> LongStream.range(2, 9)
-                    .forEach(incarnation -> second.write(second.metadata().started(incarnation))));
+            assertThrows(
+                    CrashDevice.Crash.class,
+                    () -> LongStream.range(2, 9)
+                            .forEach(incarnation ->
+                                    second.write(second.metadata().started(incarnation))));
             disk.restart(new SplittableRandom(seed), 4);
             assertTrue(
                     NodeMetadataFile.open(disk, FRESH).metadata().incarnations().contains(1L), "seed " + seed);

@@ -25,10 +25,12 @@ class OldCopyTest extends WithCluster {
         Directories.copy(cluster.data(0), directory.resolve("backup"));
         cluster.start(0);
         Await.until("it is ready", () -> cluster.get(0).status().ready());
-        Await.until("n2 has noted its second start", () -> NodeMetadataFile.peek(new FileDevice(cluster.data(1)))
-                .map(metadata -> metadata.peers().get(NodeKey.of("n1")))
-                .filter(met -> met.starts() == 2)
-                .isPresent());
+        Await.until(
+                "n2 has noted its second start",
+                () -> NodeMetadataFile.peek(new FileDevice(cluster.data(1)))
+                        .map(metadata -> metadata.peers().get(NodeKey.of("n1")))
+                        .filter(met -> met.starts() == 2)
+                        .isPresent());
         cluster.converge();
         cluster.kill(1);
         cluster.leader().write("two");

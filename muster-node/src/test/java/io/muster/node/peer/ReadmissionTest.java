@@ -109,8 +109,9 @@ class ReadmissionTest extends WithCluster {
         for (int i = 0; i < 60; i++) {
             leader.write("line " + i);
         }
-        Await.until("all have a snapshot", () -> cluster.running().stream()
-                .allMatch(each -> each.status().snapshotIndex() > 0));
+        Await.until(
+                "all have a snapshot",
+                () -> cluster.running().stream().allMatch(each -> each.status().snapshotIndex() > 0));
     }
 
     @Test

@@ -142,8 +142,9 @@ class ChangedMachineTest {
     }
 
     private static String awaitLoss(MusterNode node) {
-        Await.until("the trial fails", () -> String.valueOf(node.glance(GROUP).reason())
-                .contains("MUSTER-0611"));
+        Await.until(
+                "the trial fails",
+                () -> String.valueOf(node.glance(GROUP).reason()).contains("MUSTER-0611"));
         return String.valueOf(node.glance(GROUP).reason());
     }
 
@@ -185,8 +186,9 @@ class ChangedMachineTest {
     @Test
     void aStateMachineInARenamedGroupIsRefused() {
         write("accounts", new First.Machine(), 500);
-        var refusal = assertThrows(DeploymentRejectedException.class, () -> start("ledger", new First.Machine())
-                .close());
+        var refusal = assertThrows(
+                DeploymentRejectedException.class,
+                () -> start("ledger", new First.Machine()).close());
         assertTrue(String.valueOf(refusal.getMessage()).contains("list 'accounts' in"), refusal::toString);
         assertEquals(500, write("accounts", new First.Machine(), 0));
     }

@@ -79,7 +79,8 @@ class QuestionTest extends WithCluster {
         assertTrue(byMember.get("n9").isSilent(Reason.UNREACHABLE));
         assertEquals(
                 Reason.NOT_SERVED,
-                assertThrows(RequestException.class, byMember.get("n2")::orThrow).reason());
+                assertThrows(RequestException.class, byMember.get("n2")::orThrow)
+                        .reason());
     }
 
     @Test
@@ -91,7 +92,8 @@ class QuestionTest extends WithCluster {
         CompletableFuture<Long> heard = new CompletableFuture<>();
         asked.onAnswer(heard::complete);
 
-        assertTrue(asked.await(cluster.get(0).node().host(), Duration.ofMillis(20)).isSilent(Reason.NO_RESPONSE));
+        assertTrue(
+                asked.await(cluster.get(0).node().host(), Duration.ofMillis(20)).isSilent(Reason.NO_RESPONSE));
         assertFalse(asked.isDone());
 
         answer.complete(7L);
@@ -109,7 +111,9 @@ class QuestionTest extends WithCluster {
 
         Reply<Long> failed = ask("n1").later().get(Cluster.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         assertTrue(failed.isSilent(Reason.HANDLER_FAILED));
-        assertTrue(assertThrows(RequestException.class, failed::orThrow).getMessage().endsWith("out of stock"));
+        assertTrue(assertThrows(RequestException.class, failed::orThrow)
+                .getMessage()
+                .endsWith("out of stock"));
         assertTrue(await(ask("n2")).isSilent(Reason.HANDLER_FAILED));
     }
 

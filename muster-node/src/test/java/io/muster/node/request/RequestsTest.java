@@ -45,12 +45,15 @@ class RequestsTest extends WithCluster {
         for (int i = 0; i < count; i++) {
             var _ = at(i).serve("echo", CompletableFuture::completedFuture);
         }
-        cluster.running().forEach(from -> cluster.running()
-                .forEach(to -> Await.until("the lane is up", () -> from.node()
-                        .requests()
-                        .send(to.id(), "echo", PING, Cluster.TIMEOUT)
-                        .handle((result, failure) -> failure == null)
-                        .join())));
+        cluster.running()
+                .forEach(from -> cluster.running()
+                        .forEach(to -> Await.until(
+                                "the lane is up",
+                                () -> from.node()
+                                        .requests()
+                                        .send(to.id(), "echo", PING, Cluster.TIMEOUT)
+                                        .handle((result, failure) -> failure == null)
+                                        .join())));
     }
 
     @Test

@@ -73,12 +73,11 @@ class SnapshotSchedulerTest {
         assertEquals(List.of(), tasks());
         logged++;
         scheduler.takeDueSnapshots(0);
-        SnapshotProgress due =
-                switch (tasks().getFirst()) {
-                    case SnapshotTask.Save save -> save.progress;
-                    case SnapshotTask.Finish finish -> finish.progress;
-                    case SnapshotTask other -> throw new AssertionError(other);
-                };
+        SnapshotProgress due = switch (tasks().getFirst()) {
+            case SnapshotTask.Save save -> save.progress;
+            case SnapshotTask.Finish finish -> finish.progress;
+            case SnapshotTask other -> throw new AssertionError(other);
+        };
         assertEquals(3, due.retain, "a hundred entries may be those of a month");
 
         due.tail = state.mark();

@@ -55,8 +55,9 @@ class CompactionTest extends WithCluster {
         cluster.stop(away);
         write(11, 200);
         Await.until("the log of the leader begins later", () -> snapshot(cluster.leader()) > 100);
-        Await.until("no later snapshot is due", () -> cluster.running().stream()
-                .allMatch(each -> each.status().lastIndex() - snapshot(each) < 40));
+        Await.until(
+                "no later snapshot is due",
+                () -> cluster.running().stream().allMatch(each -> each.status().lastIndex() - snapshot(each) < 40));
         Cluster.Member back = cluster.start(away);
         Await.until("it is ready", () -> back.status().ready());
         assertEquals(200, back.local().size(), "a ready node has caught up");

@@ -169,8 +169,9 @@ class DiskFullTest extends WithCluster {
         writeUntil(leader, acknowledged, () -> leader.leadingTerm() == 0);
         Cluster.Member next = cluster.leader();
         assertNotEquals(leader.id(), next.id());
-        Await.until("it was handed over", () -> events.stream()
-                .anyMatch(event -> event instanceof ClusterEvent.LeadershipTransferred));
+        Await.until(
+                "it was handed over",
+                () -> events.stream().anyMatch(event -> event instanceof ClusterEvent.LeadershipTransferred));
 
         long stands = leader.status().durableIndex();
         writeUntil(leader, acknowledged, () -> next.status().appliedIndex() > stands + 50);

@@ -193,7 +193,8 @@ class FaultyLogTest extends WithCluster {
         logOf(node).full = false;
         Await.until("ready again", () -> node.status().ready());
         logOf(node).broken = true;
-        Await.until("no full disk, and not called one", () -> node.reason()
-                .startsWith("MUSTER-0202 the next log segment cannot be created"));
+        Await.until(
+                "no full disk, and not called one",
+                () -> node.reason().startsWith("MUSTER-0202 the next log segment cannot be created"));
     }
 }

@@ -70,9 +70,10 @@ public class ForcedRecoveryTest extends WithCluster {
         String refusal = String.valueOf(assertThrows(StorageException.class, () -> data.unsafeNewCluster(YES))
                 .getMessage());
         assertTrue(refusal.contains("log/" + segment.getFileName() + " at offset 4096"), refusal);
-        assertThrows(DeploymentRejectedException.class, () -> DataDirectory.at(
-                        Files.createDirectory(directory.resolve("empty")))
-                .unsafeNewCluster(YES));
+        assertThrows(
+                DeploymentRejectedException.class,
+                () -> DataDirectory.at(Files.createDirectory(directory.resolve("empty")))
+                        .unsafeNewCluster(YES));
     }
 
     @Test

@@ -263,9 +263,11 @@ class OfflineDataDirectoryTest extends WithCluster {
         for (int i = 0; i < 50; i++) {
             cluster.leader().write("line " + i);
         }
-        Await.until("the learner is there", () -> cluster.running().stream()
-                .allMatch(
-                        each -> each.status().ready() && each.status().members().size() == 4));
+        Await.until(
+                "the learner is there",
+                () -> cluster.running().stream()
+                        .allMatch(each ->
+                                each.status().ready() && each.status().members().size() == 4));
         cluster.stop(3);
         cluster.stop(0);
         flip(file(cluster.data(0), "log"), FIRST_BATCHES + 100);
@@ -379,8 +381,9 @@ class OfflineDataDirectoryTest extends WithCluster {
         cluster.start(0).write("one");
         cluster.stop(0);
         Path data = cluster.data(0);
-        String message = String.valueOf(assertThrows(DeploymentRejectedException.class, () -> DataDirectory.at(data)
-                        .repair())
+        String message = String.valueOf(assertThrows(
+                        DeploymentRejectedException.class,
+                        () -> DataDirectory.at(data).repair())
                 .getMessage());
         assertTrue(message.contains("DataDirectory.at(directory, storage)"), message);
 
@@ -407,8 +410,9 @@ class OfflineDataDirectoryTest extends WithCluster {
         assertThrows(DeploymentRejectedException.class, used::repair);
         assertThrows(DeploymentRejectedException.class, () -> used.dump(entry -> {}));
         assertEquals(2, cluster.leader().write("two"), "the node goes on");
-        assertThrows(DeploymentRejectedException.class, () -> DataDirectory.at(directory.resolve("typo"))
-                .verify());
+        assertThrows(
+                DeploymentRejectedException.class,
+                () -> DataDirectory.at(directory.resolve("typo")).verify());
         DataDirectory above = DataDirectory.at(directory);
         assertThrows(DeploymentRejectedException.class, above::verify, "a wrong directory is not a healthy one");
         assertThrows(DeploymentRejectedException.class, above::repair);

@@ -48,9 +48,10 @@ class LiteRepeatedRequestsTest {
         assertEquals(200, post("/repeat-uni/late", key).code());
         assertEquals(200, post("/repeat-uni/late", key).code());
         NodeClient client = new NodeClient(root.getPort(), Timeouts.minutes(1));
-        Await.until("both attempts", Timeouts.minutes(1), () -> client.get("/repeat-uni/late")
-                .body()
-                .equals("2"));
+        Await.until(
+                "both attempts",
+                Timeouts.minutes(1),
+                () -> client.get("/repeat-uni/late").body().equals("2"));
         assertEquals(before + 2, Integer.parseInt(post("/receipts", "").body()));
     }
 

@@ -138,9 +138,10 @@ class ArchetypeIT {
                 for (int reload = 1; reload <= 2; reload++) {
                     Files.writeString(resource, source.replace("\\n", " after reload " + reload));
                     String expected = 5 * reload + " after reload " + reload;
-                    Await.until(expected + "; see " + project, Timeouts.minutes(2), () -> client.get("/stock/A1")
-                            .body()
-                            .equals(expected));
+                    Await.until(
+                            expected + "; see " + project,
+                            Timeouts.minutes(2),
+                            () -> client.get("/stock/A1").body().equals(expected));
                     assertEquals(
                             5 * reload + 5 + " after reload " + reload,
                             receive(client).body());

@@ -78,8 +78,10 @@ class JpaOrdersIT {
         PAID.forEach(order -> assertEquals("COMPLETED", end(order), order));
         assertEquals("2", server.call("deposit", "before-call"));
         assertEquals("2", server.call("deposit", "after-call"));
-        Await.until("an empty outbox", TIMEOUT, () -> query("select 1 from muster_outbox")
-                .isEmpty());
+        Await.until(
+                "an empty outbox",
+                TIMEOUT,
+                () -> query("select 1 from muster_outbox").isEmpty());
         ROLLED_BACK.forEach(order -> assertEquals("absent", server.call("state", order), order));
 
         assertEquals(sorted(PAID, FAILING.keySet()), sorted(query("select id from orders"), List.of()));
@@ -133,8 +135,10 @@ class JpaOrdersIT {
     }
 
     private String end(String order) {
-        Await.until("the end of " + order, TIMEOUT, () -> server.call("state", order)
-                .matches("(?s)COMPLETED|FAILED.*"));
+        Await.until(
+                "the end of " + order,
+                TIMEOUT,
+                () -> server.call("state", order).matches("(?s)COMPLETED|FAILED.*"));
         return server.call("state", order);
     }
 

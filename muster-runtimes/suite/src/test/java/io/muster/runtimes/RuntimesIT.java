@@ -161,8 +161,10 @@ class RuntimesIT {
     }
 
     private static String awaitRelease(Server asked, String node) {
-        Await.until("the release of " + node, TIMEOUT, () -> !asked.call("release", node)
-                .equals("none"));
+        Await.until(
+                "the release of " + node,
+                TIMEOUT,
+                () -> !asked.call("release", node).equals("none"));
         return asked.call("release", node);
     }
 
@@ -171,8 +173,10 @@ class RuntimesIT {
         three.kill();
         three.changeResource();
         three.start(peers());
-        Await.until("a new release; see " + three.directory(), START, () -> !List.of(release, "none")
-                .contains(one.call("release", "n3")));
+        Await.until(
+                "a new release; see " + three.directory(),
+                START,
+                () -> !List.of(release, "none").contains(one.call("release", "n3")));
     }
 
     private String peers() {

@@ -120,13 +120,12 @@ final class CollectionHandler<T> extends PartsHandler<T> {
     @Override
     void fill(Object instance, Object[] stored) {
         Object[] parts = LateComparator.complete(instance, stored);
-        Object target =
-                switch (instance) {
-                    case LoadedImmutables.OfList list -> list.content;
-                    case LoadedImmutables.OfSet set -> set.content;
-                    case LoadedImmutables.OfMap map -> map.content;
-                    default -> instance;
-                };
+        Object target = switch (instance) {
+            case LoadedImmutables.OfList list -> list.content;
+            case LoadedImmutables.OfSet set -> set.content;
+            case LoadedImmutables.OfMap map -> map.content;
+            default -> instance;
+        };
         if (target instanceof List || target instanceof EnumSet || target instanceof EnumMap) {
             put(target, parts);
         } else {

@@ -70,8 +70,10 @@ final class RingNode {
         try (MusterNode node = builder.start()) {
             node.awaitLeader(TIMEOUT);
             Group group = node.group(MusterNode.DEFAULT_GROUP);
-            String ring = group.read(Consistency.LINEARIZABLE, TIMEOUT, () -> group.machine(Ring.class)
-                    .describe());
+            String ring = group.read(
+                    Consistency.LINEARIZABLE,
+                    TIMEOUT,
+                    () -> group.machine(Ring.class).describe());
             System.out.println("found " + ring + (group.status().snapshotIndex() > 0 ? " in a snapshot" : ""));
         }
     }

@@ -344,7 +344,8 @@ public final class GroupQueries<S> {
         forgetOld();
         long bytes =
                 kept.values().stream().mapToLong(each -> each.bytes().size()).sum();
-        if (!kept.isEmpty() && bytes + result.size() > NodeInternals.of(node).heap().buffer(KEPT_BYTES_MAX)) {
+        if (!kept.isEmpty()
+                && bytes + result.size() > NodeInternals.of(node).heap().buffer(KEPT_BYTES_MAX)) {
             return new Refused("node '" + node.id() + "' is sending too many large results");
         }
         kept.put(++lastKept, new Kept(result, Waits.deadline(host, KEPT)));

@@ -195,7 +195,10 @@ public final class ServiceGroup<C, R> {
      * that level.
      */
     public void reachNewest(C command) {
-        if (state.hasNewer() && state.isAtFloor() && leadingTerm() > 0 && NodeInternals.of(node).isUpgraded()) {
+        if (state.hasNewer()
+                && state.isAtFloor()
+                && leadingTerm() > 0
+                && NodeInternals.of(node).isUpgraded()) {
             var _ = group.call(state.encodeAtNewest(command), defaults.withForward(false));
         }
     }

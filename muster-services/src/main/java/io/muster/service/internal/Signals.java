@@ -19,8 +19,10 @@ public final class Signals<K> {
 
     /** Starts to pass the signals of a key to a waiting thread, and returns the action that ends it. */
     public Runnable add(K key, Wakeup wakeup) {
-        waiting.merge(key, List.of(wakeup), (all, one) -> Stream.concat(all.stream(), one.stream())
-                .toList());
+        waiting.merge(
+                key,
+                List.of(wakeup),
+                (all, one) -> Stream.concat(all.stream(), one.stream()).toList());
         return () -> waiting.computeIfPresent(
                 key,
                 (_, all) -> all.size() == 1

@@ -70,8 +70,7 @@ public final class JobOperations {
             Instant enqueued,
             String waitingFor,
             String failure,
-            String runId) {
-    }
+            String runId) {}
 
     /**
      * One page of a {@linkplain #search search}.

@@ -45,8 +45,7 @@ public final class QueueOperations {
             int keyConcurrency,
             String keyRate,
             int capacity,
-            boolean configured) {
-    }
+            boolean configured) {}
 
     /**
      * A change of limits. A null component keeps its limit.

@@ -44,12 +44,14 @@ final class RollingRestart {
         ClusterStatus main =
                 endpoints.value(NodeInfo.class, Operation.NODE.with()).groups().getFirst();
         Set<String> ready = new HashSet<>();
-        endpoints.addresses().forEach(address -> probe(address).ifPresent(info -> {
-            addresses.put(info.nodeId(), address);
-            if (info.reason().isEmpty()) {
-                ready.add(info.nodeId());
-            }
-        }));
+        endpoints
+                .addresses()
+                .forEach(address -> probe(address).ifPresent(info -> {
+                    addresses.put(info.nodeId(), address);
+                    if (info.reason().isEmpty()) {
+                        ready.add(info.nodeId());
+                    }
+                }));
         // Unready nodes come first. After a failed trial, the cluster can spare only the unready node, so a rollback
         // must begin there.
         List<String> order = main.members().stream()

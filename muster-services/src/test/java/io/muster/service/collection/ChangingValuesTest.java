@@ -100,8 +100,10 @@ class ChangingValuesTest {
             assertEquals("MUSTER-0833", refusal.code());
             assertTrue(refusal.getMessage().contains("class Seat"), refusal::getMessage);
         }
-        assertThrows(ServiceException.class, () -> other.priorityQueue("routes", After.Route.class, Long.class)
-                .find(new After.Route("b", "a")));
+        assertThrows(
+                ServiceException.class,
+                () -> other.priorityQueue("routes", After.Route.class, Long.class)
+                        .find(new After.Route("b", "a")));
         assertEquals(List.of(seat), List.copyOf(seats));
         seats.clear();
         assertTrue(seats.add(seat));

@@ -88,13 +88,16 @@ class ClientCollectionsTest extends ClientFixture {
     void aClientGetsTheErrorsOfAMember() {
         map(member).put("a", "1");
         assertCode("MUSTER-0830", () -> client.counter("m").get());
-        assertThrows(IndexOutOfBoundsException.class, () -> client.list("l", String.class)
-                .get(0));
-        assertThrows(NoSuchElementException.class, () -> client.list("l", String.class)
-                .getLast());
+        assertThrows(
+                IndexOutOfBoundsException.class,
+                () -> client.list("l", String.class).get(0));
+        assertThrows(
+                NoSuchElementException.class,
+                () -> client.list("l", String.class).getLast());
         member.map("skus", Sku.class, String.class).put(new Sku("x"), "1");
-        assertCode("MUSTER-0833", () -> client.map("skus", Changed.Sku.class, String.class)
-                .get(new Changed.Sku("x", 1)));
+        assertCode(
+                "MUSTER-0833",
+                () -> client.map("skus", Changed.Sku.class, String.class).get(new Changed.Sku("x", 1)));
 
         sim.partition(CLIENT);
         assertCode(ReadTimeoutException.CODE, () -> map(client).get("a"));
@@ -109,8 +112,9 @@ class ClientCollectionsTest extends ClientFixture {
         sim.runFor(SECOND.multipliedBy(2));
         assertNull(map(client).get("k0"));
         map(client).put("more", large);
-        assertThrows(OverloadedException.class, () -> map(on(OTHER_CLIENT).collections())
-                .put("again", large));
+        assertThrows(
+                OverloadedException.class,
+                () -> map(on(OTHER_CLIENT).collections()).put("again", large));
     }
 
     @Test

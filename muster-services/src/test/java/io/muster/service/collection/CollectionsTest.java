@@ -148,8 +148,9 @@ class CollectionsTest {
             assertThrows(IllegalArgumentException.class, () -> collections.ref("r", Object.class));
             assertEquals(
                     "MUSTER-0830",
-                    assertThrows(ServiceException.class, () -> map(cluster, "n2")
-                                    .put("a", 1))
+                    assertThrows(
+                                    ServiceException.class,
+                                    () -> map(cluster, "n2").put("a", 1))
                             .code());
             assertEquals(
                     "MUSTER-0830",
@@ -288,9 +289,11 @@ class CollectionsTest {
                         return null;
                     });
                 default ->
-                    record(queue.call(id, "poll", key), () -> items.pollMin()
-                            .map(ReplicatedPriorityQueue.Item::key)
-                            .orElse(null));
+                    record(
+                            queue.call(id, "poll", key),
+                            () -> items.pollMin()
+                                    .map(ReplicatedPriorityQueue.Item::key)
+                                    .orElse(null));
             }
         }
 

@@ -146,10 +146,12 @@ class LoadingMapTest extends ClientFixture {
         assertEquals("a2", call.resultNow());
         assertEquals("a2", map("n3").get("a"));
 
-        assertCode("MUSTER-0832", () -> map("n1").computeIfAbsent("b", key -> {
-            map("n2").remove(key);
-            return "outdated";
-        }));
+        assertCode(
+                "MUSTER-0832",
+                () -> map("n1").computeIfAbsent("b", key -> {
+                    map("n2").remove(key);
+                    return "outdated";
+                }));
         assertNull(map("n3").get("b"));
     }
 
@@ -218,14 +220,16 @@ class LoadingMapTest extends ClientFixture {
 
     @Test
     void aWaiterTakesOverFromALoaderThatHasWrappedItsInterrupt() {
-        CompletableFuture<String> first = fork("n1", () -> map("n1")
-                .get(
-                        "a",
-                        key -> {
-                            var _ = slow("n1", 2).apply(key);
-                            throw new IllegalStateException(new InterruptedException());
-                        },
-                        MINUTE));
+        CompletableFuture<String> first = fork(
+                "n1",
+                () -> map("n1")
+                        .get(
+                                "a",
+                                key -> {
+                                    var _ = slow("n1", 2).apply(key);
+                                    throw new IllegalStateException(new InterruptedException());
+                                },
+                                MINUTE));
         run(1);
         CompletableFuture<String> second = get("n1", "a", 0);
         run(2);

@@ -157,8 +157,9 @@ class ReplicatedQueueTest extends CollectionFixture {
         assertThrows(UnsupportedOperationException.class, () -> queue.readOnly().take(SECOND, SECOND));
         assertEquals(
                 "MUSTER-0830",
-                assertThrows(ServiceException.class, () -> on("n1").queue("mail", Long.class)
-                                .take(MINUTE, MINUTE))
+                assertThrows(
+                                ServiceException.class,
+                                () -> on("n1").queue("mail", Long.class).take(MINUTE, MINUTE))
                         .code());
         assertEquals(List.of(1, 0), List.of(queue.size(), queue.taken()));
     }

@@ -36,8 +36,10 @@ class RestrictionRealTimeTest {
             ReplicatedCounter invoices = services.collections().counter("invoices");
             assertEquals(1, invoices.increment());
             role.set("web");
-            Await.until("the new ticket is in force", Timeouts.seconds(30), () -> List.of("web")
-                    .equals(services.node().claims("n1").get("role")));
+            Await.until(
+                    "the new ticket is in force",
+                    Timeouts.seconds(30),
+                    () -> List.of("web").equals(services.node().claims("n1").get("role")));
             assertEquals(
                     "MUSTER-0838",
                     assertThrows(ServiceException.class, invoices::get).code());

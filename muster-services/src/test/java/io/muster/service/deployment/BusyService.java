@@ -177,9 +177,15 @@ enum BusyService {
             case COLLECTION -> on.collections().map("carts", String.class, edition.type());
             case ENTITY ->
                 on.entities()
-                        .register(EntityType.builder("cart", edition.cart(), self -> edition.entity()
-                                        .apply(new Edition.Saver(
-                                                self, item -> node.ledger().done.add(item.label()))))
+                        .register(EntityType.builder(
+                                        "cart",
+                                        edition.cart(),
+                                        self -> edition.entity()
+                                                .apply(new Edition.Saver(
+                                                        self,
+                                                        item -> node.ledger()
+                                                                .done
+                                                                .add(item.label()))))
                                 .maxIdle(ofSeconds(node.either(60, 1)))
                                 .mailbox(node.either(1000, 200))
                                 .maxDeliveries(node.either(5, 2))
@@ -263,8 +269,10 @@ enum BusyService {
                 node.work(carts.get(id).label(), 0);
             }
             case ENTITY ->
-                on.entities().of(edition.cart()).ref(key).tell(cart -> edition.add()
-                        .accept(cart, parcel));
+                on.entities()
+                        .of(edition.cart())
+                        .ref(key)
+                        .tell(cart -> edition.add().accept(cart, parcel));
             case WORKFLOW -> on.workflows().start(node.flow(), id, parcel);
         }
         node.ledger().due.add(parcel.label());

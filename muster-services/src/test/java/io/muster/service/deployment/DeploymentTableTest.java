@@ -62,10 +62,11 @@ class DeploymentTableTest {
     private boolean lossAccepted;
 
     static Stream<Arguments> cells() {
-        return Stream.of(BusyService.values()).flatMap(row -> Stream.of(Change.values())
-                .filter(change -> row.storesValues || change.edition.equals(Edition.FIRST))
-                .filter(change -> (row + " " + change).matches(System.getProperty("muster.test.cells", ".*")))
-                .map(change -> Arguments.of(row, change)));
+        return Stream.of(BusyService.values())
+                .flatMap(row -> Stream.of(Change.values())
+                        .filter(change -> row.storesValues || change.edition.equals(Edition.FIRST))
+                        .filter(change -> (row + " " + change).matches(System.getProperty("muster.test.cells", ".*")))
+                        .map(change -> Arguments.of(row, change)));
     }
 
     @AfterEach

@@ -193,7 +193,8 @@ class EntitiesTest {
             EntityRef<Accounts.Account> later = accounts.on("n1").ref("a").after(SECOND);
             List<String> accepted = new ArrayList<>();
             assertThrows(
-                    OverloadedException.class, () -> IntStream.range(0, 200).forEach(i -> {
+                    OverloadedException.class,
+                    () -> IntStream.range(0, 200).forEach(i -> {
                         later.tell(account -> account.add("x" + i));
                         accepted.add("x" + i);
                     }));

@@ -161,14 +161,17 @@ final class EntityOptionsTest {
                         "soon")
                 .forEach((key, value) -> {
                     var refused = assertThrows(
-                            MusterException.class, () -> MusterConfig.read(Map.of(key, value)::get, Set.of(key))
+                            MusterException.class,
+                            () -> MusterConfig.read(Map.of(key, value)::get, Set.of(key))
                                     .orThrow());
                     assertTrue(refused.getMessage().contains(key), refused.getMessage());
                 });
         start(Map.of("muster.entity.Other.shard-group", "mars"));
-        var refused = assertThrows(ServiceException.class, () -> cluster.on("n1")
-                .entities()
-                .register(type("Other", cluster.on("n1")).build()));
+        var refused = assertThrows(
+                ServiceException.class,
+                () -> cluster.on("n1")
+                        .entities()
+                        .register(type("Other", cluster.on("n1")).build()));
         assertTrue(refused.getMessage().contains("muster.entity.Other.shard-group"), refused.getMessage());
     }
 
@@ -210,8 +213,9 @@ final class EntityOptionsTest {
         start(Map.of());
         for (String node : cluster.sim().ids()) {
             var telemetry = cluster.sim().node(node).telemetry();
-            assertThrows(IllegalStateException.class, () -> IntStream.range(0, 10_001)
-                    .forEach(i -> telemetry.counter("shop_" + i + "_total")));
+            assertThrows(
+                    IllegalStateException.class,
+                    () -> IntStream.range(0, 10_001).forEach(i -> telemetry.counter("shop_" + i + "_total")));
         }
         cluster.on(cluster.sim().leader("muster-shard-0")).sharding().setWeight(0);
         run(5);

@@ -106,8 +106,10 @@ class HaltingHandlerTest {
                 }
                 STORED.countDown();
                 ClusterEntities all = services.entities();
-                Await.until("empty inboxes", TIMEOUT, () -> all.messages(StoredMessage.State.QUEUED, "", 10)
-                        .isEmpty());
+                Await.until(
+                        "empty inboxes",
+                        TIMEOUT,
+                        () -> all.messages(StoredMessage.State.QUEUED, "", 10).isEmpty());
                 List<String> dead = all.messages(StoredMessage.State.DEAD, "", 10).stream()
                         .map(letter -> letter.entityId() + ": " + letter.failure())
                         .toList();

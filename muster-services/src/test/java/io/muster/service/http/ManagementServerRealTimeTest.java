@@ -127,8 +127,9 @@ class ManagementServerRealTimeTest {
                         .status());
         assertEquals(
                 409,
-                assertThrows(ManagementException.class, () -> client.nodeOperations()
-                                .state(null, "", 1))
+                assertThrows(
+                                ManagementException.class,
+                                () -> client.nodeOperations().state(null, "", 1))
                         .status());
     }
 

@@ -252,9 +252,11 @@ class FullShardJobsTest {
         assertEquals(large.length(), cart.add(large));
         assertDoesNotThrow(schedule);
         assertTrue(services().sharding().status().getFirst().bytes() < 64 << 10);
-        assertThrows(OverloadedException.class, () -> services()
-                .storedSchedules()
-                .put("s", StoredSchedule.every(HOUR), job(), large.repeat(4), StartOptions.DEFAULT));
+        assertThrows(
+                OverloadedException.class,
+                () -> services()
+                        .storedSchedules()
+                        .put("s", StoredSchedule.every(HOUR), job(), large.repeat(4), StartOptions.DEFAULT));
     }
 
     @Test
@@ -277,9 +279,11 @@ class FullShardJobsTest {
         assertFalse(job().enqueue("k", "a", StartOptions.DEFAULT).created());
         pass(HOUR);
         assertTrue(job().enqueue("k", "a", StartOptions.DEFAULT).created());
-        assertThrows(IllegalArgumentException.class, () -> services()
-                .jobs()
-                .register(new Mailer(), "send", JobOptions.DEFAULT.withName("other"), Duration.ZERO));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> services()
+                        .jobs()
+                        .register(new Mailer(), "send", JobOptions.DEFAULT.withName("other"), Duration.ZERO));
     }
 
     @Test

@@ -167,11 +167,12 @@ final class BatchWorkload implements Workload {
             return open.isEmpty();
         });
         return earlier.isEmpty()
-                && batches.keySet().stream().allMatch(id -> services.workflows()
-                        .handle(Batch.class, id)
-                        .describe()
-                        .state()
-                        .closed());
+                && batches.keySet().stream()
+                        .allMatch(id -> services.workflows()
+                                .handle(Batch.class, id)
+                                .describe()
+                                .state()
+                                .closed());
     }
 
     @Override

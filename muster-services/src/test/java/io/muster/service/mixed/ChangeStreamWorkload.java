@@ -61,10 +61,10 @@ final class ChangeStreamWorkload implements Workload {
         private boolean rolledBack;
         private Services services;
 
-    @Override
-    public HandlerTraits traits() {
-        return HandlerTraits.NONE.with(this);
-    }
+        @Override
+        public HandlerTraits traits() {
+            return HandlerTraits.NONE.with(this);
+        }
 
         @Override
         public boolean startsWork(byte[] command) {

@@ -131,11 +131,12 @@ final class EvictionWorkload implements Workload {
 
     @Override
     public boolean idle(Services services) {
-        return reports.stream().allMatch(key -> services.workflows()
-                .handle(Report.class, key)
-                .describe()
-                .state()
-                .closed());
+        return reports.stream()
+                .allMatch(key -> services.workflows()
+                        .handle(Report.class, key)
+                        .describe()
+                        .state()
+                        .closed());
     }
 
     @Override

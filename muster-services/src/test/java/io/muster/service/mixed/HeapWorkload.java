@@ -82,11 +82,13 @@ final class HeapWorkload implements Workload {
     @Override
     public void prepare(MixedCluster cluster) {
         Services services = cluster.on(cluster.running().getFirst());
-        assertThrows(OverloadedException.class, () -> IntStream.range(0, 250).forEach(key -> {
-            replies.add(draw(services, key));
-            // In virtual time, all calls could otherwise end before the members have measured their heaps.
-            Waits.doneUninterruptibly(services.node().host(), new CompletableFuture<>(), Duration.ofMillis(50));
-        }));
+        assertThrows(
+                OverloadedException.class,
+                () -> IntStream.range(0, 250).forEach(key -> {
+                    replies.add(draw(services, key));
+                    // In virtual time, all calls could otherwise end before the members have measured their heaps.
+                    Waits.doneUninterruptibly(services.node().host(), new CompletableFuture<>(), Duration.ofMillis(50));
+                }));
     }
 
     @Override

@@ -157,8 +157,10 @@ final class MixedCluster implements AutoCloseable {
 
     /** Returns whether all running nodes are ready in all groups. */
     boolean ready() {
-        return running().stream().map(sim::node).allMatch(node -> node.groups().stream()
-                .allMatch(group -> node.glance(group).ready()));
+        return running().stream()
+                .map(sim::node)
+                .allMatch(node -> node.groups().stream()
+                        .allMatch(group -> node.glance(group).ready()));
     }
 
     /** Returns a temporary file that lasts as long as the cluster. */

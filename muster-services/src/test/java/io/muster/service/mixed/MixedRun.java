@@ -102,20 +102,19 @@ final class MixedRun {
     }
 
     static String command(long seed, List<Workload> workloads) {
-        String test =
-                switch (workloads.getFirst()) {
-                    case ClockWorkload first -> "workKeepsItsTimes";
-                    case EvictionWorkload first -> "fullShardsEvict";
-                    case BlockedWorkload first -> "blockedWorkIsListed";
-                    case ChainWorkload first -> "chainsOfWorkFinish";
-                    case MovedJobWorkload first -> "theLastMoveOfAJobCounts";
-                    case OverloadWorkload first -> "overloadFailsNoJob";
-                    case ReceiptWorkload first -> "oldResultsShrink";
-                    case RequestKeyWorkload first -> "keyedRequestsTakeEffectOnce";
-                    case SwingingHeapWorkload first -> "swingingHeapsLoseNothing";
-                    case HeapWorkload first -> "differentHeapsStayEqual";
-                    default -> "allServicesKeepTheirPromises";
-                };
+        String test = switch (workloads.getFirst()) {
+            case ClockWorkload first -> "workKeepsItsTimes";
+            case EvictionWorkload first -> "fullShardsEvict";
+            case BlockedWorkload first -> "blockedWorkIsListed";
+            case ChainWorkload first -> "chainsOfWorkFinish";
+            case MovedJobWorkload first -> "theLastMoveOfAJobCounts";
+            case OverloadWorkload first -> "overloadFailsNoJob";
+            case ReceiptWorkload first -> "oldResultsShrink";
+            case RequestKeyWorkload first -> "keyedRequestsTakeEffectOnce";
+            case SwingingHeapWorkload first -> "swingingHeapsLoseNothing";
+            case HeapWorkload first -> "differentHeapsStayEqual";
+            default -> "allServicesKeepTheirPromises";
+        };
         return command(seed).replace("allServicesKeepTheirPromises", test);
     }
 
@@ -227,10 +226,12 @@ final class MixedRun {
 
     private void verify() {
         Services services = anyNode();
-        await("background work", () -> workloads.stream()
-                .filter(workload -> !idle(workload, services))
-                .map(workload -> workload.getClass().getSimpleName())
-                .toList());
+        await(
+                "background work",
+                () -> workloads.stream()
+                        .filter(workload -> !idle(workload, services))
+                        .map(workload -> workload.getClass().getSimpleName())
+                        .toList());
         workloads.forEach(workload -> workload.verify(services));
         assertEquals(Set.of(), BlockedWorkload.listed(services), "the stuck work of a healthy cluster");
         List<String> joined =
@@ -260,9 +261,11 @@ final class MixedRun {
         cluster.clients().forEach(sim::crash);
         // Some retentions begin when a lock is released, which happens in the background.
         sim.runFor(Duration.ofSeconds(1));
-        await("the release of all locks", () -> anyNode().locks().list("", 10).stream()
-                .map(Object::toString)
-                .toList());
+        await(
+                "the release of all locks",
+                () -> anyNode().locks().list("", 10).stream()
+                        .map(Object::toString)
+                        .toList());
         assertFalse(Residue.of(cluster, Instant.EPOCH).isEmpty(), "the probe sees nothing before the retentions end");
         sim.jump(RETENTIONS);
         Instant since = anyNode().node().host().clock().instant();

@@ -50,8 +50,7 @@ final class ScheduleWorkload implements Workload {
                 .withMisfire(Misfire.ALL)
                 .withRunAtOnce(!services.node().id().equals("n1"));
         registrations.put(services.node().id(), services.schedules().register(NAME, schedule, run -> {
-            begun.computeIfAbsent(run.scheduledTime(), _ -> new ArrayList<>())
-                    .add(run.attempt());
+            begun.computeIfAbsent(run.scheduledTime(), _ -> new ArrayList<>()).add(run.attempt());
             run.sleep(Duration.ofMillis(500));
             finished.add(run.scheduledTime() + "#" + run.attempt());
         }));
@@ -95,12 +94,11 @@ final class ScheduleWorkload implements Workload {
                 continue;
             }
             assertEquals(List.of(due, due), List.of(record.from(), record.to()), "the occurrence of " + record);
-            boolean right =
-                    switch (record.outcome()) {
-                        case OK -> finished.contains(due + "#" + record.attempt());
-                        case LOST -> record.attempt() == 3;
-                        case FAILED, SKIPPED -> false;
-                    };
+            boolean right = switch (record.outcome()) {
+                case OK -> finished.contains(due + "#" + record.attempt());
+                case LOST -> record.attempt() == 3;
+                case FAILED, SKIPPED -> false;
+            };
             List<Integer> attempts = begun.getOrDefault(due, List.of());
             assertTrue(right, record + " after the attempts " + attempts);
             assertEquals(Set.copyOf(attempts).size(), attempts.size(), "an attempt ran twice: " + record);

@@ -89,8 +89,10 @@ final class StoredScheduleWorkload implements Workload {
     public boolean idle(Services services) {
         List<StoredScheduleStatus> all = services.storedSchedules().list("", "", 1000);
         Instant now = services.node().host().clock().instant();
-        all.stream().filter(status -> status.schedule().end() == null).forEach(status -> services.storedSchedules()
-                .reschedule(status.name(), status.schedule().withEnd(now)));
+        all.stream()
+                .filter(status -> status.schedule().end() == null)
+                .forEach(status -> services.storedSchedules()
+                        .reschedule(status.name(), status.schedule().withEnd(now)));
         return all.stream()
                         .allMatch(status ->
                                 status.next().isEmpty() && status.running().isEmpty())
@@ -122,8 +124,9 @@ final class StoredScheduleWorkload implements Workload {
 
     @Override
     public void retire(Services services) {
-        services.storedSchedules().list("", "", 1000).forEach(status -> services.storedSchedules()
-                .delete(status.name()));
+        services.storedSchedules()
+                .list("", "", 1000)
+                .forEach(status -> services.storedSchedules().delete(status.name()));
     }
 
     @Override

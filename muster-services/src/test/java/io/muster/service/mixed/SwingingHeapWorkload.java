@@ -69,8 +69,9 @@ final class SwingingHeapWorkload implements Workload {
     public void prepare(MixedCluster cluster) {
         Services services = cluster.on(cluster.running().getFirst());
         topic(services, "kept").retain(new Retention(RETENTION, 32 << 20, Retention.Policy.REFUSE));
-        IntStream.range(0, 40).forEach(i -> List.of("kept", "spare")
-                .forEach(name -> topic(services, name).publish(PADDING)));
+        IntStream.range(0, 40)
+                .forEach(i -> List.of("kept", "spare")
+                        .forEach(name -> topic(services, name).publish(PADDING)));
         for (String member : cluster.members()) {
             cluster.sim().holdHeap(member, () -> {
                 long period = cluster.sim().now().dividedBy(SWING);
@@ -83,7 +84,8 @@ final class SwingingHeapWorkload implements Workload {
     @Override
     public void observe(MixedCluster cluster) {
         if (cluster.running().stream()
-                .anyMatch(node -> NodeInternals.of(cluster.sim().node(node)).heap().isFull())) {
+                .anyMatch(node ->
+                        NodeInternals.of(cluster.sim().node(node)).heap().isFull())) {
             tally.count("swinging heap: full");
         }
     }

@@ -24,8 +24,7 @@ class OldOutboxTest extends OutboxFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"674c547d", "4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
-"34d9aed3"})
+    @ValueSource(strings = {"674c547d", "4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d", "34d9aed3"})
     void everyKindOfRowIsRelayedWithItsContext(String release) throws IOException, SQLException {
         execute("drop table if exists muster_outbox");
         ReleasedTables.load(connection, release, "outbox");

@@ -123,8 +123,10 @@ class OutboxCrashTest {
             writer.signal(services.workflows().execution("fulfil", "unknown \uD83D\uDE00"), "s", 1);
             Shop.order(services, open, "late");
             writer.commit();
-            Await.until("the signal is refused", TIMEOUT, () -> !outbox.deadLetters("", 1)
-                    .isEmpty());
+            Await.until(
+                    "the signal is refused",
+                    TIMEOUT,
+                    () -> !outbox.deadLetters("", 1).isEmpty());
             OutboxDeadLetter letter = outbox.deadLetters("", 1).getFirst();
             assertEquals("fulfil/unknown \uD83D\uDE00", letter.target());
             assertTrue(outbox.retry(letter.id()));

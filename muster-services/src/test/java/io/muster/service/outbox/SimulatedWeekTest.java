@@ -84,12 +84,16 @@ class SimulatedWeekTest extends OutboxFixture {
      */
     @Test
     void aThousandUnkeyedJobsASecond() throws Exception {
-        long held = week(64 << 10, 1000.0 / 6144 / 8, 144, (from, to) -> job().enqueueAll(
-                        IntStream.range(from, to)
-                                .mapToObj(order -> new Order(order, fails(order) ? "x".repeat(16_000) : ""))
-                                .toList(),
-                        order -> null,
-                        order -> StartOptions.DEFAULT));
+        long held = week(
+                64 << 10,
+                1000.0 / 6144 / 8,
+                144,
+                (from, to) -> job().enqueueAll(
+                                IntStream.range(from, to)
+                                        .mapToObj(order -> new Order(order, fails(order) ? "x".repeat(16_000) : ""))
+                                        .toList(),
+                                order -> null,
+                                order -> StartOptions.DEFAULT));
         assertTrue(held > 32 << 10, held + " bytes of failures");
     }
 

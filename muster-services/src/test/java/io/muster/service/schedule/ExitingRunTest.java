@@ -47,9 +47,10 @@ class ExitingRunTest {
             Runtime.getRuntime().addShutdownHook(new Thread(services::close));
             Schedule daily = Schedule.every(Duration.ofDays(1)).withRunAtOnce(true);
             services.schedules().register("batch", daily, run -> System.exit(FIRST_STATUS + run.attempt()));
-            Await.until("a record", WAIT, () -> !services.schedules()
-                    .records("batch")
-                    .isEmpty());
+            Await.until(
+                    "a record",
+                    WAIT,
+                    () -> !services.schedules().records("batch").isEmpty());
             System.exit(0);
         }
     }

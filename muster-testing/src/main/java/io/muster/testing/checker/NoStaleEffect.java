@@ -42,30 +42,27 @@ final class NoStaleEffect extends Checker {
     @Override
     @Only({Input.Tick.class, Input.Persisted.class, Input.Applied.class, Input.SnapshotTaken.class})
     public void stepping(NodeView node, Input input) {
-        boolean present =
-                switch (input) {
-                    case Input.Tick tick -> ticks(incarnations.of(node), tick.now());
-                    case Input.Persisted persisted -> node.journal().holds(persisted.sequence());
-                    case Input.Applied applied ->
-                        applied.index()
-                                <= Math.max(
-                                        incarnations.of(node).handed,
-                                        node.status().snapshot());
-                    case Input.SnapshotTaken taken ->
-                        taken.mark().last().index() <= node.status().applied();
-                    case Input.SnapshotFetched _ -> true;
-                    case Input.MembershipAsked _ -> true;
-                    case Input.TransferAsked _ -> true;
-                    case Input.Received _ -> true;
-                    case Input.Proposed _ -> true;
-                    case Input.ReadAsked _ -> true;
-                    case Input.Fetched _ -> true;
-                    case Input.PeerUnreachable _ -> true;
-                    case Input.PeerReachable _ -> true;
-                    case Input.PeerSilent _ -> true;
-                    case Input.StoodStill _ -> true;
-                    case Input.Disowned _ -> true;
-                };
+        boolean present = switch (input) {
+            case Input.Tick tick -> ticks(incarnations.of(node), tick.now());
+            case Input.Persisted persisted -> node.journal().holds(persisted.sequence());
+            case Input.Applied applied ->
+                applied.index()
+                        <= Math.max(incarnations.of(node).handed, node.status().snapshot());
+            case Input.SnapshotTaken taken ->
+                taken.mark().last().index() <= node.status().applied();
+            case Input.SnapshotFetched _ -> true;
+            case Input.MembershipAsked _ -> true;
+            case Input.TransferAsked _ -> true;
+            case Input.Received _ -> true;
+            case Input.Proposed _ -> true;
+            case Input.ReadAsked _ -> true;
+            case Input.Fetched _ -> true;
+            case Input.PeerUnreachable _ -> true;
+            case Input.PeerReachable _ -> true;
+            case Input.PeerSilent _ -> true;
+            case Input.StoodStill _ -> true;
+            case Input.Disowned _ -> true;
+        };
         if (!present) {
             throw new InvariantViolation(
                     id(),

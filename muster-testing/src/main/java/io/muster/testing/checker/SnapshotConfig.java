@@ -41,12 +41,11 @@ final class SnapshotConfig extends Checker {
     @Override
     @Only({Input.SnapshotTaken.class, Input.SnapshotFetched.class})
     public void stepped(NodeView node) {
-        SnapshotMark mark =
-                switch (node.given()) {
-                    case Input.SnapshotTaken taken -> taken.mark();
-                    case Input.SnapshotFetched fetched -> fetched.mark();
-                    case null, default -> null;
-                };
+        SnapshotMark mark = switch (node.given()) {
+            case Input.SnapshotTaken taken -> taken.mark();
+            case Input.SnapshotFetched fetched -> fetched.mark();
+            case null, default -> null;
+        };
         if (mark != null
                 && node.status().membershipIndex() <= mark.last().index()
                 && !node.status().membership().equals(Membership.decode(mark.members()))) {

@@ -28,7 +28,10 @@ public final class VotesRestored implements Goal {
 
     @Override
     public boolean reached() {
-        return groups.stream().allMatch(nodes -> nodes.stream().allMatch(node -> nodes.stream()
-                .allMatch(other -> other.status().membership().electorate().contains(node.key()))));
+        return groups.stream()
+                .allMatch(nodes -> nodes.stream()
+                        .allMatch(node -> nodes.stream()
+                                .allMatch(other ->
+                                        other.status().membership().electorate().contains(node.key()))));
     }
 }

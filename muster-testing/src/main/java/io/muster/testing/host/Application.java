@@ -37,10 +37,12 @@ final class Application {
         try {
             SeContainer container = within(
                     loader,
-                    () -> SimNodeFactory.on(machine::start, () -> initializer(beans, loader)
-                            .addExtensions(extensions)
-                            .addExtensions(new ImplicitInjection())
-                            .initialize()));
+                    () -> SimNodeFactory.on(
+                            machine::start,
+                            () -> initializer(beans, loader)
+                                    .addExtensions(extensions)
+                                    .addExtensions(new ImplicitInjection())
+                                    .initialize()));
             return new Application(loader, settings, container);
         } catch (RuntimeException | Error e) {
             settings.close();
@@ -100,9 +102,11 @@ final class Application {
     /** Returns what Muster has observed in the application's calls, if that must fail the test. */
     List<String> failures() {
         return container.isRunning()
-                ? within(loader, () -> container.select(TestFindings.class).stream()
-                        .flatMap(each -> each.failures().stream())
-                        .toList())
+                ? within(
+                        loader,
+                        () -> container.select(TestFindings.class).stream()
+                                .flatMap(each -> each.failures().stream())
+                                .toList())
                 : List.of();
     }
 

@@ -203,14 +203,16 @@ public final class Churn {
     }
 
     private static boolean isLed(List<SimNode> healthyNodes, int group) {
-        return healthyNodes.stream().filter(node -> node.leads(group)).anyMatch(leader -> leader.view(group)
-                .status()
-                .membership()
-                .electorate()
-                .decidedBy(voter -> healthyNodes.stream()
-                        .anyMatch(node -> node.key() == voter
-                                && node.running()
-                                && node.view(group).status().leader() == leader.key())));
+        return healthyNodes.stream()
+                .filter(node -> node.leads(group))
+                .anyMatch(leader -> leader.view(group)
+                        .status()
+                        .membership()
+                        .electorate()
+                        .decidedBy(voter -> healthyNodes.stream()
+                                .anyMatch(node -> node.key() == voter
+                                        && node.running()
+                                        && node.view(group).status().leader() == leader.key())));
     }
 
     /**

@@ -17,8 +17,10 @@ final class SlowLink implements Nemesis {
         int to = Nemesis.other(from, size, random);
         long delay = Nemesis.duration(random, 5_000, 1_500_000);
         world.network().slow(from, to, delay);
-        world.scheduler().after(Nemesis.duration(random, 100_000, 5_000_000), () -> world.network()
-                .slow(from, to, 0));
+        world.scheduler()
+                .after(
+                        Nemesis.duration(random, 100_000, 5_000_000),
+                        () -> world.network().slow(from, to, 0));
         return true;
     }
 }

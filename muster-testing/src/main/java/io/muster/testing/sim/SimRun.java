@@ -97,7 +97,8 @@ final class SimRun implements NodeEnvironment, StepObserver {
     public HeapMeter heap(MusterConfig config) {
         return new SimHeap(config.get(RuntimeKeys.HEAP).orElseGet(Runtime.getRuntime()::maxMemory), () -> {
             RunningNode known = running;
-            long counted = known == null ? 0 : NodeInternals.of(known.host()).heap().counted();
+            long counted =
+                    known == null ? 0 : NodeInternals.of(known.host()).heap().counted();
             return counted + node.otherHeap();
         });
     }

@@ -151,9 +151,12 @@ final class SimWorker implements Worker {
             return;
         }
         if (thread == null) {
-            thread = (SimTask) run.start(duty.name(), this::serve, failure -> run.node()
-                    .scheduler()
-                    .fail(new IllegalStateException(duty.name() + " failed with " + failure, failure)));
+            thread = (SimTask) run.start(
+                    duty.name(),
+                    this::serve,
+                    failure -> run.node()
+                            .scheduler()
+                            .fail(new IllegalStateException(duty.name() + " failed with " + failure, failure)));
         }
         threadBusy = true;
         thread.takeTurn();

@@ -62,8 +62,10 @@ class MembershipCheckersTest {
                 () -> hasty.gets(TICK, leads, () -> hasty.configures(1, NEW).goesBy(NEW, 2)));
         Actor correct = node(new ConfigInForce(new CommittedLog())).is(Role.LEADER, 1, 1, 0);
         correct.gets(TICK, leads, () -> correct.configures(1, JOINT).goesBy(JOINT, 1));
-        correct.gets(TICK, status(Role.LEADER, 1, 1, 1), () -> correct.configures(1, NEW)
-                .goesBy(NEW, 2));
+        correct.gets(
+                TICK,
+                status(Role.LEADER, 1, 1, 1),
+                () -> correct.configures(1, NEW).goesBy(NEW, 2));
     }
 
     @Test
@@ -76,8 +78,10 @@ class MembershipCheckersTest {
         node.is(Role.LEADER, 3, 1, 0).gets(TICK, status(Role.LEADER, 3, 1, 0), () -> {});
         breaks(
                 "S17",
-                () -> node.gets(TICK, status(Role.LEADER, 3, 1, 0), () -> node.configures(3, NEW)
-                        .goesBy(NEW, 2)));
+                () -> node.gets(
+                        TICK,
+                        status(Role.LEADER, 3, 1, 0),
+                        () -> node.configures(3, NEW).goesBy(NEW, 2)));
     }
 
     /** Returns a leader of term 2 with one entry each of terms 1 and 2, and the given commit index. */

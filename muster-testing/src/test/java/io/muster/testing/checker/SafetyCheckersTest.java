@@ -82,14 +82,18 @@ class SafetyCheckersTest {
     void detectsLogsThatShareAnEntryButDifferBeforeIt() {
         List<Actor> nodes = three(new ArrayList<>(), new LogMatching());
         for (Actor node : nodes.subList(0, 2)) {
-            node.gets(TICK, state(Role.FOLLOWER, 2, 0, 2), () -> node.appends(1, true)
-                    .appends(2, true));
+            node.gets(
+                    TICK,
+                    state(Role.FOLLOWER, 2, 0, 2),
+                    () -> node.appends(1, true).appends(2, true));
         }
         Actor other = nodes.get(2);
         breaks(
                 "S3",
-                () -> other.gets(TICK, state(Role.FOLLOWER, 2, 0, 2), () -> other.appends(2, true)
-                        .appends(2, true)));
+                () -> other.gets(
+                        TICK,
+                        state(Role.FOLLOWER, 2, 0, 2),
+                        () -> other.appends(2, true).appends(2, true)));
     }
 
     @Test

@@ -165,7 +165,10 @@ class StateCheckersTest {
     void aStateChangeOnACurrentTermMessageOrAPreVoteReplyIsNoViolation() {
         lively().gets(beat(GROUP, 3, 1, 4), status(Role.FOLLOWER, 4, 3, 0));
         lively().gets(new Message.VoteReply(GROUP, 3, 1, 3, true, 1, true), status(Role.CANDIDATE, 5, 0, 0));
-        breaks("S23", () -> lively().gets(
-                        new Message.VoteReply(GROUP, 3, 1, 3, false, 1, true), status(Role.CANDIDATE, 5, 0, 0)));
+        breaks(
+                "S23",
+                () -> lively().gets(
+                                new Message.VoteReply(GROUP, 3, 1, 3, false, 1, true),
+                                status(Role.CANDIDATE, 5, 0, 0)));
     }
 }

@@ -389,11 +389,12 @@ final class Ledger implements HandlerTraits.Provider, ApplicationCode {
     @Override
     public HandlerTraits traits() {
         if (traits == null) {
-            traits = HandlerTraits.NONE.with(this, new ApplicationBuild(build::number, CommandSchema.of(COMMANDS), this::outline, command -> {
-            if (!rewound && run.writeFaults.isUnreadable(COMMANDS.decode(command), this)) {
-                failToDecode();
-            }
-        }));
+            traits = HandlerTraits.NONE.with(
+                    this, new ApplicationBuild(build::number, CommandSchema.of(COMMANDS), this::outline, command -> {
+                        if (!rewound && run.writeFaults.isUnreadable(COMMANDS.decode(command), this)) {
+                            failToDecode();
+                        }
+                    }));
         }
         return traits;
     }

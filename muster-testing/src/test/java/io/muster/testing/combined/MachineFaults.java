@@ -58,14 +58,20 @@ final class MachineFaults {
         switch (dice.between(0, 3)) {
             case 0 -> cluster.impairDisk(id, "is full", disk -> disk.full(true));
             case 1 ->
-                cluster.impairDisk(id, "fails the sync of a directory", disk -> disk.faults()
-                        .failNextDirectoryForce());
+                cluster.impairDisk(
+                        id,
+                        "fails the sync of a directory",
+                        disk -> disk.faults().failNextDirectoryForce());
             case 2 ->
-                cluster.impairDisk(id, "fails a sync", disk -> disk.faults()
-                        .failNextForce(dice.any(List.of(DiskFaults.ForceFailure.values()))));
+                cluster.impairDisk(
+                        id,
+                        "fails a sync",
+                        disk -> disk.faults().failNextForce(dice.any(List.of(DiskFaults.ForceFailure.values()))));
             default ->
-                cluster.impairDisk(id, "fails a write", disk -> disk.faults()
-                        .cutNextWriteShort(dice.any(List.of(DiskFaults.WriteFailure.values()))));
+                cluster.impairDisk(
+                        id,
+                        "fails a write",
+                        disk -> disk.faults().cutNextWriteShort(dice.any(List.of(DiskFaults.WriteFailure.values()))));
         }
         run.plan.later(dice.between(200, 2_000), () -> cluster.repairDisk(id));
     }

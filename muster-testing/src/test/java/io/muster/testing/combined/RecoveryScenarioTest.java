@@ -116,8 +116,11 @@ class RecoveryScenarioTest {
                     run.plan.drift(List.of("n1", "n3"));
                     run.plan.later(
                             3_000,
-                            () -> submit(run, "n2", effect, replica -> !replica.node()
-                                    .equals("n2")));
+                            () -> submit(
+                                    run,
+                                    "n2",
+                                    effect,
+                                    replica -> !replica.node().equals("n2")));
                 });
 
                 assertTrue(run.coverage.counted("operator: adopt") > 0);
@@ -167,8 +170,11 @@ class RecoveryScenarioTest {
             check(seed, setup, run -> {
                 run.round(() -> run.plan.later(
                         FaultPlan.SETTLING,
-                        () -> submit(run, "n3", Effect.ENDLESS_IGNORING_INTERRUPTS, replica -> !replica.node()
-                                .equals("n3"))));
+                        () -> submit(
+                                run,
+                                "n3",
+                                Effect.ENDLESS_IGNORING_INTERRUPTS,
+                                replica -> !replica.node().equals("n3"))));
 
                 assertEquals(0, run.operator.actions());
             });

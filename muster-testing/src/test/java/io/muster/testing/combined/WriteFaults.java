@@ -47,13 +47,12 @@ final class WriteFaults {
 
     /** Returns a new write that has an effect each time that a matching replica runs it. */
     long add(Effect effect, boolean onAll, Predicate<Ledger> where) {
-        Mechanism mechanism =
-                switch (effect) {
-                    case ERROR -> onAll ? Mechanism.ERROR_ON_ALL : Mechanism.ERROR_ON_SOME;
-                    case UNREADABLE -> Mechanism.UNREADABLE_WRITE;
-                    case SLOW, ENDLESS, ENDLESS_IGNORING_INTERRUPTS -> Mechanism.ENDLESS_WRITE;
-                    case NEAR_LIMIT, NEAR_LIMIT_IGNORING_INTERRUPTS -> Mechanism.WRITE_NEAR_LIMIT;
-                };
+        Mechanism mechanism = switch (effect) {
+            case ERROR -> onAll ? Mechanism.ERROR_ON_ALL : Mechanism.ERROR_ON_SOME;
+            case UNREADABLE -> Mechanism.UNREADABLE_WRITE;
+            case SLOW, ENDLESS, ENDLESS_IGNORING_INTERRUPTS -> Mechanism.ENDLESS_WRITE;
+            case NEAR_LIMIT, NEAR_LIMIT_IGNORING_INTERRUPTS -> Mechanism.WRITE_NEAR_LIMIT;
+        };
         long write = -1L - rules.size();
         rules.put(write, new Rule(effect, where, mechanism));
         return write;

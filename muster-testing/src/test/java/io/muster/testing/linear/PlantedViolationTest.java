@@ -15,13 +15,17 @@ class PlantedViolationTest {
     }
 
     private static void legal(Model<?> model, String history) {
-        assertInstanceOf(Verdict.Linearizable.class, judge(model, history), () -> judge(model, history)
-                .text());
+        assertInstanceOf(
+                Verdict.Linearizable.class,
+                judge(model, history),
+                () -> judge(model, history).text());
     }
 
     private static Verdict.Violation illegal(Model<?> model, String history) {
-        return assertInstanceOf(Verdict.Violation.class, judge(model, history), () -> judge(model, history)
-                .text());
+        return assertInstanceOf(
+                Verdict.Violation.class,
+                judge(model, history),
+                () -> judge(model, history).text());
     }
 
     @Test

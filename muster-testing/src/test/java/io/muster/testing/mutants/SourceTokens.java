@@ -26,14 +26,15 @@ final class SourceTokens {
     SourceTokens(String text) {
         tokens = TOKEN.matcher(text)
                 .results()
-                .filter(token -> !token.group().startsWith("//") && !token.group().startsWith("/*"))
+                .filter(token ->
+                        !token.group().startsWith("//") && !token.group().startsWith("/*"))
                 .toList();
     }
 
     /** Returns each place at which this text has the tokens of a quotation. A quotation without tokens has none. */
     List<Place> placesOf(String quotation) {
-        List<String> quoted =
-                new SourceTokens(quotation).tokens.stream().map(MatchResult::group).toList();
+        List<String> quoted = new SourceTokens(quotation)
+                .tokens.stream().map(MatchResult::group).toList();
         if (quoted.isEmpty()) {
             return List.of();
         }

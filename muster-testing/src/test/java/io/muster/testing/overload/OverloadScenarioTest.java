@@ -212,8 +212,7 @@ class OverloadScenarioTest {
     void aBulkWriteCountsForAllItsCommands() {
         cluster = new SlowCluster(6, Map.of());
         for (int i = 0; i < 6; i++) {
-            var _ =
-                    cluster.group("n2").submitAll(Collections.nCopies(40, command(i, 10)), WriteOptions.of(PATIENT));
+            var _ = cluster.group("n2").submitAll(Collections.nCopies(40, command(i, 10)), WriteOptions.of(PATIENT));
         }
         for (int i = 0; i < 30; i++) {
             cluster.sim.runFor(ofMillis(100));

@@ -29,10 +29,10 @@ final class SlowCluster implements AutoCloseable {
     static final class Journal implements HandlerTraits.Provider, ServiceRules {
         final List<Integer> applied = new ArrayList<>();
 
-    @Override
-    public HandlerTraits traits() {
-        return HandlerTraits.NONE.with(this);
-    }
+        @Override
+        public HandlerTraits traits() {
+            return HandlerTraits.NONE.with(this);
+        }
 
         @Override
         public byte[] apply(byte[] command, ApplyContext context) {

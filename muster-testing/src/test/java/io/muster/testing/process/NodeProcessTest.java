@@ -184,8 +184,9 @@ class NodeProcessTest {
                 .start();
         long pid =
                 Long.parseLong(new String(starter.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip());
-        Await.until("node " + pid + " is gone", TIMEOUT, () -> ProcessHandle.of(pid)
-                .filter(ProcessHandle::isAlive)
-                .isEmpty());
+        Await.until(
+                "node " + pid + " is gone",
+                TIMEOUT,
+                () -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
     }
 }

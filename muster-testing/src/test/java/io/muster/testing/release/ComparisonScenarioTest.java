@@ -40,8 +40,11 @@ class ComparisonScenarioTest {
 
     private void awaitRepairOf(String wrong) {
         cluster.await("the repair", () -> cluster.metric(wrong, "muster_divergence_repairs_total") == 1);
-        cluster.await("the end of the warnings", () -> cluster.running()
-                .noneMatch(id -> String.valueOf(cluster.status(id).warning()).contains("MUSTER-0608")));
+        cluster.await(
+                "the end of the warnings",
+                () -> cluster.running()
+                        .noneMatch(id ->
+                                String.valueOf(cluster.status(id).warning()).contains("MUSTER-0608")));
         assertEquals(
                 1,
                 cluster.running()
@@ -78,8 +81,13 @@ class ComparisonScenarioTest {
         cluster.tallies.get("n3").note = 2;
         cluster.sim.jump(Duration.ofMinutes(31));
 
-        cluster.await("one answering replica", () -> cluster.running().anyMatch(chosen -> cluster.running()
-                .allMatch(id -> String.valueOf(cluster.status(id).warning()).contains("Only node " + chosen))));
+        cluster.await(
+                "one answering replica",
+                () -> cluster.running()
+                        .anyMatch(chosen -> cluster.running()
+                                .allMatch(
+                                        id -> String.valueOf(cluster.status(id).warning())
+                                                .contains("Only node " + chosen))));
         cluster.failedCalls = 0;
         cluster.run(30);
 

@@ -179,9 +179,11 @@ class DisputeScenarioTest {
 
         assertAllAnswerWhatWasTold();
         assertEquals(machines.get("n1").codes, told);
-        String refusal = assertThrows(NotReadyException.class, () -> sim.node("n3")
-                        .group(GROUP)
-                        .read(Consistency.LOCAL, TIMEOUT, () -> Map.copyOf(machines.get("n3").codes)))
+        String refusal = assertThrows(
+                        NotReadyException.class,
+                        () -> sim.node("n3")
+                                .group(GROUP)
+                                .read(Consistency.LOCAL, TIMEOUT, () -> Map.copyOf(machines.get("n3").codes)))
                 .getMessage();
         assertTrue(refusal.contains("Only node n1 answers"), refusal);
         String shown =
@@ -492,9 +494,11 @@ class DisputeScenarioTest {
         sim.runFor(Duration.ofSeconds(5));
         List.of("n2", "n1").forEach(this::deploy);
         assertAsksForAChoice("n1");
-        assertThrows(NotReadyException.class, () -> sim.node("n1")
-                .group(GROUP)
-                .read(Consistency.LOCAL, TIMEOUT, () -> Map.copyOf(machines.get("n1").codes)));
+        assertThrows(
+                NotReadyException.class,
+                () -> sim.node("n1")
+                        .group(GROUP)
+                        .read(Consistency.LOCAL, TIMEOUT, () -> Map.copyOf(machines.get("n1").codes)));
         adopt("n1");
         assertAllHaveWhatWasTold();
     }

@@ -125,9 +125,12 @@ class HeapScenarioTest {
         };
         return cluster.replicas(id)
                 .history()
-                .rewind(JournalCluster.GROUP, code, History.LATEST, null, Duration.ofSeconds(30), past -> ((Journal)
-                                past.handler())
-                        .lines()
-                        .size());
+                .rewind(
+                        JournalCluster.GROUP,
+                        code,
+                        History.LATEST,
+                        null,
+                        Duration.ofSeconds(30),
+                        past -> ((Journal) past.handler()).lines().size());
     }
 }

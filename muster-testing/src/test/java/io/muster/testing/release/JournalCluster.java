@@ -80,12 +80,16 @@ final class JournalCluster implements AutoCloseable {
                 .property("muster.heartbeat-interval", "200ms")
                 .properties(id -> keys.getOrDefault(id, Map.of()))
                 .groups(id -> {
-                    journals.put(id, new Journal(build(id), padding).overflowing(write -> overflows
-                            .getOrDefault(write, node -> false)
-                            .test(id)));
-                    journals.get(id).failingToDecode(write -> undecodable
-                            .getOrDefault(write, node -> false)
-                            .test(id));
+                    journals.put(
+                            id,
+                            new Journal(build(id), padding)
+                                    .overflowing(write -> overflows
+                                            .getOrDefault(write, node -> false)
+                                            .test(id)));
+                    journals.get(id)
+                            .failingToDecode(write -> undecodable
+                                    .getOrDefault(write, node -> false)
+                                    .test(id));
                     return Map.of(GROUP, journals.get(id));
                 });
         properties.forEach(builder::property);
@@ -284,10 +288,12 @@ final class JournalCluster implements AutoCloseable {
 
     /** Checks all calls against the history of the nodes, which must be replicas, and returns that history. */
     List<Line> verify(List<String> replicas) {
-        await("equal logs", () -> replicas.stream()
-                .map(id -> sim.node(id).glance(GROUP))
-                .allMatch(each -> each.appliedIndex()
-                        == sim.node(replicas.getFirst()).glance(GROUP).lastIndex()));
+        await(
+                "equal logs",
+                () -> replicas.stream()
+                        .map(id -> sim.node(id).glance(GROUP))
+                        .allMatch(each -> each.appliedIndex()
+                                == sim.node(replicas.getFirst()).glance(GROUP).lastIndex()));
         List<Line> history = history(replicas.getFirst());
         long digest = sim.node(replicas.getFirst()).status(GROUP).digest();
         for (String id : replicas) {

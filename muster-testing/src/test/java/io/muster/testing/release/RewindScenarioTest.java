@@ -306,8 +306,9 @@ class RewindScenarioTest {
         assertRewinds("n1", retry);
         cluster.sim.stop("n1");
         // The history leaves out most snapshots of a large state.
-        disk().list("history").stream().filter(name -> name.endsWith("-s.past")).forEach(name -> disk().delete(
-                        "history/" + name));
+        disk().list("history").stream()
+                .filter(name -> name.endsWith("-s.past"))
+                .forEach(name -> disk().delete("history/" + name));
         cluster.sim.restart("n1");
         cluster.awaitReady();
 

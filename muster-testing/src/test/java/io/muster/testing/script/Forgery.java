@@ -23,51 +23,47 @@ final class Forgery {
         if (term < 0) {
             throw new CommandException("a forged message needs term=");
         }
-        Message message =
-                switch (kind) {
-                    case "append" ->
-                        new Message.Append(
-                                GROUP,
-                                from,
-                                to,
-                                term,
-                                Integer.MAX_VALUE,
-                                id(words.option("prev", "0@0")),
-                                words.option("commit", 0),
-                                entries(words.option("entries", "")));
-                    case "append-reply" ->
-                        new Message.AppendReply(
-                                GROUP,
-                                from,
-                                to,
-                                term,
-                                Integer.MAX_VALUE,
-                                !words.takeLast("rejected"),
-                                words.option("match", 0),
-                                id(words.option("hint", "0@0")));
-                    case "vote" ->
-                        new Message.Vote(
-                                GROUP, from, to, term, words.takeLast("pre"), 1, id(words.option("last", "0@0")));
-                    case "heartbeat" ->
-                        new Message.Heartbeat(
-                                GROUP, from, to, term, words.option("round", 1), words.option("commit", 0), 0);
-                    case "snapshot-offer" ->
-                        new Message.SnapshotOffer(
-                                GROUP,
-                                from,
-                                to,
-                                term,
-                                Integer.MAX_VALUE,
-                                new SnapshotMark(
-                                        id(words.option("last", "0@0")),
-                                        world.node(ScriptFormat.node(from))
-                                                .config()
-                                                .members()
-                                                .encode()));
-                    case "timeout-now" ->
-                        new Message.TimeoutNow(GROUP, from, to, term, id(words.option("last", "0@0")));
-                    default -> throw new CommandException("cannot forge '" + kind + "'");
-                };
+        Message message = switch (kind) {
+            case "append" ->
+                new Message.Append(
+                        GROUP,
+                        from,
+                        to,
+                        term,
+                        Integer.MAX_VALUE,
+                        id(words.option("prev", "0@0")),
+                        words.option("commit", 0),
+                        entries(words.option("entries", "")));
+            case "append-reply" ->
+                new Message.AppendReply(
+                        GROUP,
+                        from,
+                        to,
+                        term,
+                        Integer.MAX_VALUE,
+                        !words.takeLast("rejected"),
+                        words.option("match", 0),
+                        id(words.option("hint", "0@0")));
+            case "vote" ->
+                new Message.Vote(GROUP, from, to, term, words.takeLast("pre"), 1, id(words.option("last", "0@0")));
+            case "heartbeat" ->
+                new Message.Heartbeat(GROUP, from, to, term, words.option("round", 1), words.option("commit", 0), 0);
+            case "snapshot-offer" ->
+                new Message.SnapshotOffer(
+                        GROUP,
+                        from,
+                        to,
+                        term,
+                        Integer.MAX_VALUE,
+                        new SnapshotMark(
+                                id(words.option("last", "0@0")),
+                                world.node(ScriptFormat.node(from))
+                                        .config()
+                                        .members()
+                                        .encode()));
+            case "timeout-now" -> new Message.TimeoutNow(GROUP, from, to, term, id(words.option("last", "0@0")));
+            default -> throw new CommandException("cannot forge '" + kind + "'");
+        };
         world.wire().send(message);
     }
 

@@ -83,23 +83,19 @@ final class ScriptFormat {
     }
 
     static String message(Message message, LongFunction<String> reads) {
-        String what =
-                switch (message) {
-                    case Message.Append m ->
-                        "prev=" + id(m.prev()) + " commit=" + m.commit() + " " + entries(m.entries());
-                    case Message.AppendReply m ->
-                        m.accepted() ? "match=" + m.match() : "rejected prev=" + m.match() + " hint=" + id(m.hint());
-                    case Message.Vote m -> "last=" + id(m.last()) + (m.asked() ? " asked" : "");
-                    case Message.VoteReply m -> m.granted() ? "granted" : "refused";
-                    case Message.Heartbeat m -> "round=" + m.round() + " commit=" + m.commit() + " sent=" + m.sent();
-                    case Message.HeartbeatReply m ->
-                        "round=" + m.round() + " sent=" + m.sent() + " verified=" + m.verified();
-                    case Message.SnapshotOffer m -> "last=" + id(m.mark().last());
-                    case Message.TimeoutNow m -> "last=" + id(m.last());
-                    case Message.ReadIndex m -> reads.apply(m.read());
-                    case Message.ReadIndexReply m ->
-                        reads.apply(m.read()) + (m.granted() ? " index=" + m.index() : " refused");
-                };
+        String what = switch (message) {
+            case Message.Append m -> "prev=" + id(m.prev()) + " commit=" + m.commit() + " " + entries(m.entries());
+            case Message.AppendReply m ->
+                m.accepted() ? "match=" + m.match() : "rejected prev=" + m.match() + " hint=" + id(m.hint());
+            case Message.Vote m -> "last=" + id(m.last()) + (m.asked() ? " asked" : "");
+            case Message.VoteReply m -> m.granted() ? "granted" : "refused";
+            case Message.Heartbeat m -> "round=" + m.round() + " commit=" + m.commit() + " sent=" + m.sent();
+            case Message.HeartbeatReply m -> "round=" + m.round() + " sent=" + m.sent() + " verified=" + m.verified();
+            case Message.SnapshotOffer m -> "last=" + id(m.mark().last());
+            case Message.TimeoutNow m -> "last=" + id(m.last());
+            case Message.ReadIndex m -> reads.apply(m.read());
+            case Message.ReadIndexReply m -> reads.apply(m.read()) + (m.granted() ? " index=" + m.index() : " refused");
+        };
         return kind(message) + " term=" + message.term() + " " + what;
     }
 

@@ -218,8 +218,11 @@ class TlsTest {
                 nodes.values().forEach(node -> write(node, "before a restart"));
                 nodes.get(i).close();
                 MusterNode restarted = start(i, Map.of("muster.auth.secret", SECRET, "muster.tls.mode", mode), peers);
-                Await.until("all are connected", Probe.TIMEOUT, () -> nodes.values().stream()
-                        .allMatch(node -> node.metrics().get("muster_members_healthy") == 3));
+                Await.until(
+                        "all are connected",
+                        Probe.TIMEOUT,
+                        () -> nodes.values().stream()
+                                .allMatch(node -> node.metrics().get("muster_members_healthy") == 3));
                 assertEquals(mode.equals("optional"), restarted.status().warning() != null);
             }
         }
@@ -236,9 +239,10 @@ class TlsTest {
         start(2, SECURED, peers);
         write(node, "both have the secret");
         TestCa.replace(file, "truncated");
-        Await.until("the node reports the file", Probe.TIMEOUT, () -> String.valueOf(
-                        node.status().warning())
-                .startsWith("MUSTER-0722"));
+        Await.until(
+                "the node reports the file",
+                Probe.TIMEOUT,
+                () -> String.valueOf(node.status().warning()).startsWith("MUSTER-0722"));
         assertFalse(node.status().warning().contains("truncated"));
         write(node, "the old secret still holds");
         TestCa.replace(file, OTHER);

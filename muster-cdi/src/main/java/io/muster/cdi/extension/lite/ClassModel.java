@@ -36,12 +36,13 @@ final class ClassModel {
     }
 
     private static Optional<AnnotationInfo> replicated(ClassInfo type, Set<String> seen) {
-        return Optional.ofNullable(type.annotation(Replicated.class)).or(() -> type.annotations().stream()
-                .filter(annotation -> seen.add(annotation.name()))
-                .flatMap(annotation -> declaration(annotation).stream())
-                .filter(declared -> declared.hasAnnotation(Stereotype.class))
-                .flatMap(stereotype -> replicated(stereotype, seen).stream())
-                .findFirst());
+        return Optional.ofNullable(type.annotation(Replicated.class))
+                .or(() -> type.annotations().stream()
+                        .filter(annotation -> seen.add(annotation.name()))
+                        .flatMap(annotation -> declaration(annotation).stream())
+                        .filter(declared -> declared.hasAnnotation(Stereotype.class))
+                        .flatMap(stereotype -> replicated(stereotype, seen).stream())
+                        .findFirst());
     }
 
     /** Returns whether a class or one of its supertypes has a {@link Replicated} method. */

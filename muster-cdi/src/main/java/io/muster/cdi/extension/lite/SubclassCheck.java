@@ -28,9 +28,13 @@ final class SubclassCheck {
         Problems problems = new Problems();
         classes.forEach(problems.places()::add);
 
-        lifecycle.createFacades(container, _ -> true).forEach((bean, facade) -> new InterceptionGaps(
-                        bean.javaClass(), facade.getClass(), method -> bean.routes(method) && !isCallback(method))
-                .report(problems));
+        lifecycle
+                .createFacades(container, _ -> true)
+                .forEach((bean, facade) -> new InterceptionGaps(
+                                bean.javaClass(),
+                                facade.getClass(),
+                                method -> bean.routes(method) && !isCallback(method))
+                        .report(problems));
         for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
             Class<?> type = bean.getBeanClass();
             if (type != null && !classes.contains(type) && Stereotypes.isReplicated(type)) {
@@ -43,9 +47,10 @@ final class SubclassCheck {
         // An activity's bean may need a database or a request, so only the name that Quarkus gives its class is tried.
         for (Class<?> type : classes) {
             if (Overrides.mentions(type, Activity.class)) {
-                Classes.load(type.getName() + "_Subclass", type).ifPresent(subclass -> new InterceptionGaps(
-                                type, subclass, method -> method.isAnnotationPresent(Activity.class))
-                        .report(problems));
+                Classes.load(type.getName() + "_Subclass", type)
+                        .ifPresent(subclass -> new InterceptionGaps(
+                                        type, subclass, method -> method.isAnnotationPresent(Activity.class))
+                                .report(problems));
             }
         }
         problems.rejection().ifPresent(rejection -> {

@@ -121,7 +121,9 @@ public final class ClassProxy {
                 Method method = methods.get(index);
                 MethodTypeDesc descriptor = MethodTypeDesc.of(
                         describe(method.getReturnType()),
-                        Stream.of(method.getParameterTypes()).map(ClassProxy::describe).toList());
+                        Stream.of(method.getParameterTypes())
+                                .map(ClassProxy::describe)
+                                .toList());
                 file.withMethodBody(
                         method.getName(), descriptor, Modifier.PUBLIC, code -> forward(code, proxy, method, index));
             }

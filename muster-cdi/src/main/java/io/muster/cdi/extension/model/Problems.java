@@ -227,9 +227,10 @@ public final class Problems {
 
     private List<String> entries(boolean stopping) {
         Map<String, List<DeploymentProblem>> byCause = new LinkedHashMap<>();
-        found.stream().filter(problem -> !isCovered(problem, found)).forEach(problem -> byCause.computeIfAbsent(
-                        problem.cause(), _ -> new ArrayList<>())
-                .add(problem));
+        found.stream()
+                .filter(problem -> !isCovered(problem, found))
+                .forEach(problem -> byCause.computeIfAbsent(problem.cause(), _ -> new ArrayList<>())
+                        .add(problem));
         ReviewLines reviews = new ReviewLines(places, found);
         List<String> entries = new ArrayList<>();
         Set<String> led = new LinkedHashSet<>();

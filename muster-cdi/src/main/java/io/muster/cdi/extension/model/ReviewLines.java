@@ -29,8 +29,9 @@ final class ReviewLines {
         this.places = places;
         for (DeploymentProblem problem : all) {
             if (problem.severity() != Severity.ERROR && problem.severity() != Severity.ADVICE) {
-                places.reviewable(problem.where()).forEach(each -> codes.computeIfAbsent(each, _ -> new TreeSet<>())
-                        .add(problem.code()));
+                places.reviewable(problem.where())
+                        .forEach(each -> codes.computeIfAbsent(each, _ -> new TreeSet<>())
+                                .add(problem.code()));
             }
         }
     }

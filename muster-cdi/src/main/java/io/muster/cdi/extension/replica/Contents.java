@@ -109,18 +109,16 @@ final class Contents {
 
     /** Returns the direct parts of an object, but no more than a small graph can have. */
     static List<Part> parts(String field, Object object) {
-        Stream<? extends @Nullable Object> elements =
-                switch (object) {
-                    case Collection<?> collection -> collection.stream();
-                    case Map<?, ?> map ->
-                        map.entrySet().stream().flatMap(entry -> Stream.of(entry.getKey(), entry.getValue()));
-                    case Optional<?> optional -> optional.stream();
-                    case AtomicReference<?> reference -> Stream.ofNullable(reference.get());
-                    default ->
-                        object.getClass().isArray()
-                                ? IntStream.range(0, Array.getLength(object)).mapToObj(i -> Array.get(object, i))
-                                : null;
-                };
+        Stream<? extends @Nullable Object> elements = switch (object) {
+            case Collection<?> collection -> collection.stream();
+            case Map<?, ?> map -> map.entrySet().stream().flatMap(entry -> Stream.of(entry.getKey(), entry.getValue()));
+            case Optional<?> optional -> optional.stream();
+            case AtomicReference<?> reference -> Stream.ofNullable(reference.get());
+            default ->
+                object.getClass().isArray()
+                        ? IntStream.range(0, Array.getLength(object)).mapToObj(i -> Array.get(object, i))
+                        : null;
+        };
         return elements != null
                 ? elements.limit(SIZE_MAX).map(each -> new Part(field, each)).toList()
                 : FIELDS.get(object.getClass()).stream()

@@ -175,8 +175,7 @@ final class CopyObserver {
         for (Iterator<Result> all = results.iterator(); all.hasNext(); ) {
             Result result = all.next();
             boolean old = results.size() > RESULTS_MAX || calls - result.call() > CALLS_MAX;
-            Optional<String> lost =
-                    old || eagerly ? result.change().filter(_ -> result.isDropped()) : Optional.empty();
+            Optional<String> lost = old || eagerly ? result.change().filter(_ -> result.isDropped()) : Optional.empty();
             lost.ifPresent(onDropped);
             if (old || lost.isPresent()) {
                 all.remove();

@@ -62,37 +62,33 @@ final class MutableTypes {
         if (!seen.add(type)) {
             return;
         }
-        Stream<? extends Type> parts =
-                switch (type) {
-                    case ParameterizedType generic -> {
-                        if (isContainer((Class<?>) generic.getRawType())) {
-                            containers.add(List.of(generic.getActualTypeArguments()));
-                        }
-                        yield Stream.concat(
-                                Stream.of(generic.getRawType()), Stream.of(generic.getActualTypeArguments()));
-                    }
-                    case WildcardType wildcard -> Stream.of(wildcard.getUpperBounds());
-                    case GenericArrayType array -> {
-                        containers.add(array);
-                        yield Stream.of(array.getGenericComponentType());
-                    }
-                    case Class<?> array
-                    when array.isArray() -> {
-                        containers.add(array);
-                        yield Stream.of(array.getComponentType());
-                    }
-                    case Class<?> platform
-                    when platform.getName().startsWith("java.") -> {
-                        if (platform.getName()
-                                .matches(".*\\.(Atomic\\w+|\\w+Adder|BitSet|Date|Properties|StringBuilder)")) {
-                            containers.add(platform);
-                        }
-                        yield Stream.empty();
-                    }
-                    case Class<?> own
-                    when !own.isEnum() && !own.isPrimitive() && own != LargeMap.class -> parts(own, classes);
-                    default -> Stream.empty();
-                };
+        Stream<? extends Type> parts = switch (type) {
+            case ParameterizedType generic -> {
+                if (isContainer((Class<?>) generic.getRawType())) {
+                    containers.add(List.of(generic.getActualTypeArguments()));
+                }
+                yield Stream.concat(Stream.of(generic.getRawType()), Stream.of(generic.getActualTypeArguments()));
+            }
+            case WildcardType wildcard -> Stream.of(wildcard.getUpperBounds());
+            case GenericArrayType array -> {
+                containers.add(array);
+                yield Stream.of(array.getGenericComponentType());
+            }
+            case Class<?> array
+            when array.isArray() -> {
+                containers.add(array);
+                yield Stream.of(array.getComponentType());
+            }
+            case Class<?> platform
+            when platform.getName().startsWith("java.") -> {
+                if (platform.getName().matches(".*\\.(Atomic\\w+|\\w+Adder|BitSet|Date|Properties|StringBuilder)")) {
+                    containers.add(platform);
+                }
+                yield Stream.empty();
+            }
+            case Class<?> own when !own.isEnum() && !own.isPrimitive() && own != LargeMap.class -> parts(own, classes);
+            default -> Stream.empty();
+        };
         parts.forEach(part -> visit(part, seen, classes, containers));
     }
 

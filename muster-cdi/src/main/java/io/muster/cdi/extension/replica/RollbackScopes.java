@@ -46,8 +46,9 @@ final class RollbackScopes {
         Set<ReplicatedBean<?>> scope = changedBy(bean);
         // Two beans can also share an object through a third bean that injects both.
         Set<ReplicatedBean<?>> connected = new LinkedHashSet<>(scope);
-        grow(connected, other -> connected.stream()
-                .anyMatch(member -> injects(member, other) || injects(other, member)));
+        grow(
+                connected,
+                other -> connected.stream().anyMatch(member -> injects(member, other) || injects(other, member)));
         grow(scope, other -> connected.contains(other) && mayShare(other, scope));
         return scope;
     }

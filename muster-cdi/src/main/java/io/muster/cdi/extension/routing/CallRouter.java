@@ -115,11 +115,10 @@ public final class CallRouter {
         if (observer != null && method instanceof WriteMethod) {
             observer.beforeWrite(call.getParameters());
         }
-        Object result =
-                switch (method) {
-                    case WriteMethod write -> write(call, caller, bean, write);
-                    case ReadMethod read -> read(call, caller, bean, read);
-                };
+        Object result = switch (method) {
+            case WriteMethod write -> write(call, caller, bean, write);
+            case ReadMethod read -> read(call, caller, bean, read);
+        };
         if (observer != null) {
             observer.afterCall(bean, method, result);
         }

@@ -94,8 +94,10 @@ final class ScheduleCallCheck {
             if (seen.add(type) && isOfApplication(type)) {
                 open.addAll(List.of(type.getInterfaces()));
                 // A test may call the method to run it at a known time.
-                ClassFile.find(type).filter(_ -> !Callers.isTest(type)).ifPresent(file -> inspect(type, file)
-                        .forEach(name -> Classes.load(name, type).ifPresent(open::add)));
+                ClassFile.find(type)
+                        .filter(_ -> !Callers.isTest(type))
+                        .ifPresent(file -> inspect(type, file)
+                                .forEach(name -> Classes.load(name, type).ifPresent(open::add)));
             }
         }
     }

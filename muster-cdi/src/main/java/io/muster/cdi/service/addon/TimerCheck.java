@@ -69,8 +69,7 @@ final class TimerCheck {
     }
 
     private void walk(Class<?> bean, Method timer, InjectedBeans injected) {
-        ReceiverWalk walk =
-                new ReceiverWalk(injected::of, (_, _, calls) -> calls.forEach(this::inspect), this::follow);
+        ReceiverWalk walk = new ReceiverWalk(injected::of, (_, _, calls) -> calls.forEach(this::inspect), this::follow);
         visit(walk, bean, timer);
         for (Class<?> event = fired.poll(); event != null; event = fired.poll()) {
             for (Class<?> observer : beans) {

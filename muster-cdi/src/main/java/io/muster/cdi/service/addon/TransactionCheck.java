@@ -64,8 +64,9 @@ final class TransactionCheck {
         InjectedBeans injected = new InjectedBeans(container, beans);
         if (beans.stream()
                 .anyMatch(bean -> bean.isAnnotationPresent(Workflow.class) || Overrides.mentions(bean, Job.class))) {
-            all.stream().filter(TransactionCheck::mayCallServices).forEach(bean -> new TransactionCheck(bean, problems)
-                    .check(injected));
+            all.stream()
+                    .filter(TransactionCheck::mayCallServices)
+                    .forEach(bean -> new TransactionCheck(bean, problems).check(injected));
         }
     }
 
@@ -82,8 +83,7 @@ final class TransactionCheck {
                         && !observesCompletion(method))
                 .sorted(Comparator.comparing(Method::toString))
                 .toList();
-        ReceiverWalk walk =
-                new ReceiverWalk(injected::of, (_, _, calls) -> calls.forEach(this::inspect), this::follow);
+        ReceiverWalk walk = new ReceiverWalk(injected::of, (_, _, calls) -> calls.forEach(this::inspect), this::follow);
         for (Method method : transactional) {
             origin = bean.getSimpleName() + "." + method.getName();
             walk.from(bean, method);

@@ -248,13 +248,11 @@ class BeanStateTest {
         original.apply(open);
         restored.apply(open);
         for (int index = 2; index < 1500; index++) {
-            byte[] command =
-                    switch (random.nextInt(5)) {
-                        case 0 -> steady.command("Shop", "next()");
-                        case 1 -> steady.command("notes", "note(String)", "n" + random.nextInt(30));
-                        default ->
-                            steady.command("Shop", "plan(String,int)", "job" + random.nextInt(20), random.nextInt(9));
-                    };
+            byte[] command = switch (random.nextInt(5)) {
+                case 0 -> steady.command("Shop", "next()");
+                case 1 -> steady.command("notes", "note(String)", "n" + random.nextInt(30));
+                default -> steady.command("Shop", "plan(String,int)", "job" + random.nextInt(20), random.nextInt(9));
+            };
             long sequence = Math.max(1, index - random.nextInt(3));
             byte[] envelope = Envelope.command(new CommandId(7, sequence), 0, null, command);
             Entry entry = new Entry(index, 1, EntryKind.COMMAND, Envelope.stamp(envelope, index * 50L));

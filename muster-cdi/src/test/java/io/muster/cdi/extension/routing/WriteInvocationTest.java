@@ -20,7 +20,9 @@ class WriteInvocationTest {
 
     private WriteInvocation send() {
         WriteInvocation write = new WriteInvocation(OptionScope.current(), "Bulk.commit()", Duration.ofSeconds(1));
-        assertEquals("k", write.options(() -> fail("no id is exchanged"), group, true).idempotencyKey());
+        assertEquals(
+                "k",
+                write.options(() -> fail("no id is exchanged"), group, true).idempotencyKey());
         return write;
     }
 

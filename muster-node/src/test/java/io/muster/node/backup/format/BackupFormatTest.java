@@ -161,12 +161,14 @@ class BackupFormatTest {
     void invalidEncryptionKeysAndBackupDescriptionsAreRefused() {
         assertRefused("at least 32", () -> keys(KEY.substring(1)));
         assertRefused("at least 32", () -> keys("# none\n"));
-        assertRefused("not its content", () -> MusterNode.builder()
-                .preset(Preset.TESTING)
-                .memory()
-                .port(0)
-                .property(BackupKeys.KEY, KEY)
-                .start());
+        assertRefused(
+                "not its content",
+                () -> MusterNode.builder()
+                        .preset(Preset.TESTING)
+                        .memory()
+                        .port(0)
+                        .property(BackupKeys.KEY, KEY)
+                        .start());
         for (String description : List.of("two\nlines", "x".repeat(1001))) {
             assertThrows(IllegalArgumentException.class, () -> new BackupOptions(description, 0, BackupKeys.NONE));
         }

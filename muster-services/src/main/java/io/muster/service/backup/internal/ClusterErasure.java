@@ -120,7 +120,8 @@ public final class ClusterErasure {
     private long stored(String member, String group, long deadline) {
         Duration left = Waits.left(node.host(), deadline);
         Optional<Long> index = left.isPositive()
-                ? Waits.reply(node.host(), STORED.ask(node.requests(), member, group, left), left).answer()
+                ? Waits.reply(node.host(), STORED.ask(node.requests(), member, group, left), left)
+                        .answer()
                 : Optional.empty();
         return index.orElseThrow(() -> new RequestException(
                 RequestException.Reason.UNREACHABLE,
@@ -141,7 +142,8 @@ public final class ClusterErasure {
         }
         // A member stops early, so that its report arrives in time.
         var asked = ERASE.askAll(node.requests(), Members.allWithData(node), timeout.toMillis() * 9 / 10, timeout);
-        Map<String, Reply<ErasureReport>> answers = Waits.replies(node.host(), asked, timeout).byMember();
+        Map<String, Reply<ErasureReport>> answers =
+                Waits.replies(node.host(), asked, timeout).byMember();
         List<Erasure.Holder> holders = new ArrayList<>();
         answers.forEach((member, reply) -> holders.addAll(holders(member, reply)));
         Members.allWithData(node).stream()

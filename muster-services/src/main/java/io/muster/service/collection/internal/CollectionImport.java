@@ -131,9 +131,10 @@ public final class CollectionImport implements ImportTarget<CollectionImport.Ent
 
     /** Throws unless the collections have room for entries. */
     void admit(List<Entry> entries, boolean overwrite) {
-        access.admit(access.group().local(() -> entries.stream()
-                .mapToLong(entry -> growth(entry, overwrite))
-                .sum()));
+        access.admit(access.group()
+                .local(() -> entries.stream()
+                        .mapToLong(entry -> growth(entry, overwrite))
+                        .sum()));
     }
 
     private long growth(Entry entry, boolean overwrite) {

@@ -319,9 +319,10 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
 
     private void write(DataCommand.Named command) {
         var options = running().group().options();
-        RequestKey.write("a change to '" + command.name() + "'", null, key -> running()
-                .guard()
-                .write(command, options.withIdempotencyKey(key)));
+        RequestKey.write(
+                "a change to '" + command.name() + "'",
+                null,
+                key -> running().guard().write(command, options.withIdempotencyKey(key)));
     }
 
     @Override

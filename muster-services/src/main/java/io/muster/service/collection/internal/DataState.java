@@ -159,14 +159,13 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
 
     private DataReply update(DataCommand.Update update, ApplyContext context) {
         DataTable.Row row = table.find(update.name(), update.key());
-        boolean holds =
-                switch (update.when()) {
-                    case ALWAYS -> true;
-                    case ABSENT -> row == null;
-                    case PRESENT -> row != null;
-                    case EQUAL -> row != null && row.value().equals(update.expected());
-                    case SAME_HASH -> row != null && row.value().hash().equals(update.expected());
-                };
+        boolean holds = switch (update.when()) {
+            case ALWAYS -> true;
+            case ABSENT -> row == null;
+            case PRESENT -> row != null;
+            case EQUAL -> row != null && row.value().equals(update.expected());
+            case SAME_HASH -> row != null && row.value().hash().equals(update.expected());
+        };
         if (!holds) {
             return new DataReply.Unchanged(row == null ? null : row.value());
         }

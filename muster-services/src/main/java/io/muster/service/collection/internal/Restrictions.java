@@ -24,8 +24,7 @@ final class Restrictions {
 
     Restrictions(Tables tables) {
         rules = tables.table("restrictions", String.class, Rule.class);
-        rules.index(
-                (name, _, after) -> published.compute(name, (_, _) -> after == null ? null : after.claims()));
+        rules.index((name, _, after) -> published.compute(name, (_, _) -> after == null ? null : after.claims()));
     }
 
     /** Reports the counts of a member's replica. */
@@ -33,8 +32,9 @@ final class Restrictions {
         limits.watch(new Limit("restricted names", NAMES_MAX, true, "call unrestrict"), published::size);
         limits.watchEach(
                 new Limit("claims of a name", CLAIMS_MAX, true, "call unrestrict, and require fewer claims"),
-                () -> published.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
-                        .size())));
+                () -> published.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, each -> each.getValue().size())));
     }
 
     /** Returns the claims that a collection requires. Any thread may call this method. */

@@ -86,8 +86,10 @@ final class Waiters {
         long deadline = Waits.deadline(host, wait);
         Waiter waiter = new Waiter(goal, new Wakeup(host));
         table.watch(name, 1);
-        byName.merge(name, List.of(waiter), (all, one) -> Stream.concat(all.stream(), one.stream())
-                .toList());
+        byName.merge(
+                name,
+                List.of(waiter),
+                (all, one) -> Stream.concat(all.stream(), one.stream()).toList());
         try {
             return repeat(name, goal, waiter, deadline);
         } finally {

@@ -85,8 +85,8 @@ final class CycleSearch {
     private Optional<Cycle> cycle() {
         Map<Wait, List<Wait>> heldUp = new HashMap<>();
         seen.forEach((wait, standing) -> standing.behind()
-                .forEach(holder -> heldUp.computeIfAbsent(holder, _ -> new ArrayList<>())
-                        .add(wait)));
+                .forEach(holder ->
+                        heldUp.computeIfAbsent(holder, _ -> new ArrayList<>()).add(wait)));
         Map<Wait, Wait> towardsOwn = new HashMap<>();
         ArrayDeque<Wait> open = new ArrayDeque<>(List.of(own));
         for (Wait holder = open.poll(); holder != null; holder = open.poll()) {

@@ -148,10 +148,12 @@ final class Delivery implements Activation.Job {
                 WorkKind.ENTITY_CALL,
                 "entity " + entity.address().type(),
                 () -> leader.read(inboxes -> inboxes.message(message.id()) == null));
-        return AcceptedWork.run(null, () -> overload.cover(() -> {
-            Object result = entity.invoke(method, message.call().arguments(), arguments);
-            return withNested(turn.done(method.encodeResult(result)), turn);
-        }));
+        return AcceptedWork.run(
+                null,
+                () -> overload.cover(() -> {
+                    Object result = entity.invoke(method, message.call().arguments(), arguments);
+                    return withNested(turn.done(method.encodeResult(result)), turn);
+                }));
     }
 
     /**

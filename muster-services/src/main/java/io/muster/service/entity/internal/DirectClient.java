@@ -145,7 +145,9 @@ final class DirectClient {
     }
 
     private Optional<DirectResponse> response(Asked<DirectResponse> asked, Duration limit) throws InterruptedException {
-        return Waits.done(host, asked.response(), limit) ? Optional.of(asked.now().orThrow()) : Optional.empty();
+        return Waits.done(host, asked.response(), limit)
+                ? Optional.of(asked.now().orThrow())
+                : Optional.empty();
     }
 
     private static RequestException noResponse(String node) {

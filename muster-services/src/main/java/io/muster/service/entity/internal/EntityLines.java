@@ -81,8 +81,7 @@ public final class EntityLines implements JsonLines.Part {
     public void writeTo(JsonLines out) throws IOException {
         Map<String, StateClasses> classes = new HashMap<>();
         for (Map.Entry<ShardId, Extent> shard : extents.entrySet()) {
-            boolean local =
-                    service.shards().examine(shard.getKey(), _ -> true).isPresent();
+            boolean local = service.shards().examine(shard.getKey(), _ -> true).isPresent();
             int count = local ? 1 : 1 + (int) (shard.getValue().bytes() / SLICE_BYTES);
             for (int number = 0; number < count; number++) {
                 for (SavedStates.State state : read(shard.getKey(), SLICE, new Slice(type, number, count))

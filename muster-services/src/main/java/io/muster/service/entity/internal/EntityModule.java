@@ -165,8 +165,9 @@ public final class EntityModule implements ServiceModule, ProblemSource {
         var page = new InboxQueries.Page(StoredMessage.State.DEAD, "", null, findings.wantsCauses() ? SAMPLE : 0);
         ProblemKind kind = ProblemKind.ENTITY_DEAD_LETTERS;
         for (ShardId shard : client.layout().all()) {
-            findings.addIfHeld("messages in " + shard.name(), () -> client.peek(shard, InboxQueries.MESSAGES, page)
-                    .map(dead -> {
+            findings.addIfHeld(
+                    "messages in " + shard.name(),
+                    () -> client.peek(shard, InboxQueries.MESSAGES, page).map(dead -> {
                         List<Problem> sample = dead.messages().stream()
                                 .map(letter -> kind.inCluster(
                                         letter.call().to().type(), Causes.of(letter.failure()), 1, letter.failure()))

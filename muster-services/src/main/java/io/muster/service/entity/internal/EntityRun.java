@@ -103,10 +103,11 @@ final class EntityRun {
         String error = null;
         thread = Thread.currentThread();
         try {
-            return ScopedValue.where(CURRENT, this).call(() -> entity.type().container().run(() -> {
-                checkShardGroup();
-                return worker.registry().contexts().run(context, code);
-            }));
+            return ScopedValue.where(CURRENT, this)
+                    .call(() -> entity.type().container().run(() -> {
+                        checkShardGroup();
+                        return worker.registry().contexts().run(context, code);
+                    }));
         } catch (Exception e) {
             // Records only the class name, because the message may quote a sensitive argument.
             error = e.getClass().getName();

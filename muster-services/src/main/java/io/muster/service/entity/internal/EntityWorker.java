@@ -398,7 +398,8 @@ final class EntityWorker implements PartWorker {
                 () -> {
                     boolean gone = false;
                     try {
-                        EntityRun.Ending<Boolean> asked = new EntityRun(this, entity, null, "", null).attempt(entity::mayGo);
+                        EntityRun.Ending<Boolean> asked =
+                                new EntityRun(this, entity, null, "", null).attempt(entity::mayGo);
                         if (asked.failure() != null) {
                             Driver.LOG.log(
                                     Level.WARNING,

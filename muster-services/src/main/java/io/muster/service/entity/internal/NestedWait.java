@@ -147,7 +147,9 @@ final class NestedWait {
         }
         try {
             Asked<byte[]> asked = NestedRequest.QUESTION.ask(shards.node().requests(), node, request, limit);
-            return Waits.done(host, asked.response(), limit) ? Optional.of(asked.now().orThrow()) : Optional.empty();
+            return Waits.done(host, asked.response(), limit)
+                    ? Optional.of(asked.now().orThrow())
+                    : Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (MusterException e) {

@@ -142,8 +142,8 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
 
     @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
     private T proxy(InvocationHandler handler) {
-        return api.cast(
-                Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] {api}, (proxy, method, arguments) -> {
+        return api.cast(Proxy.newProxyInstance(
+                api.getClassLoader(), new Class<?>[] {api}, (proxy, method, arguments) -> {
                     if (method.getDeclaringClass() != Object.class) {
                         return handler.invoke(proxy, method, arguments);
                     }

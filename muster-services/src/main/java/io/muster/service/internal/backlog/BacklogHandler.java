@@ -107,8 +107,7 @@ public final class BacklogHandler extends ForwardingHandler implements WorkSourc
         List<WriteScope.Work> started;
         scope.open(context);
         try {
-            result =
-                    super.apply(command, feeds.isEmpty() ? context : new Recording(context, number(command)));
+            result = super.apply(command, feeds.isEmpty() ? context : new Recording(context, number(command)));
         } finally {
             started = scope.close();
         }
@@ -178,7 +177,8 @@ public final class BacklogHandler extends ForwardingHandler implements WorkSourc
 
     /** Starts to deliver the jobs and workflows, and returns the action that stops it. */
     public Runnable relayStarts(MusterNode node, Group group, StartReceiver receiver, Stalls stalls) {
-        return new BacklogRelay(node, group, backlog, new StartDestination(node, group.name(), receiver), stalls).start();
+        return new BacklogRelay(node, group, backlog, new StartDestination(node, group.name(), receiver), stalls)
+                .start();
     }
 
     /** Returns whether a snapshot would contain events or work. */

@@ -97,8 +97,7 @@ public final class BacklogRelay {
         }
         // Take the events inside a read of the group. The group refuses reads while a switch of releases may still
         // drop writes that this replica has replayed.
-        List<Event> events =
-                group.read(Consistency.LOCAL, Driver.IDLE, () -> backlog.after(target, relayed));
+        List<Event> events = group.read(Consistency.LOCAL, Driver.IDLE, () -> backlog.after(target, relayed));
         ClusterStatus status = node.glance(group.name());
         if (!status.inLeaderRole()) {
             return false;
@@ -128,8 +127,7 @@ public final class BacklogRelay {
      * Adds an index that no delivered event exceeds to the events since the group's last recovery. A leader knows which
      * events of its own term it has sent. Any other replica takes its commit index, and keeps events longer if it lags.
      */
-    private List<Event> reaching(
-            Backlog.Target target, List<Event> events, ClusterStatus status) {
+    private List<Event> reaching(Backlog.Target target, List<Event> events, ClusterStatus status) {
         long recovery = Recoveries.numberOf(status.term());
         long last = events.isEmpty() ? 0 : events.getLast().position().index();
         OptionalLong own = status.inLeaderRole() ? backlog.firstIndexOf(status.term()) : OptionalLong.empty();
@@ -138,8 +136,7 @@ public final class BacklogRelay {
                 : Math.max(last, status.commitIndex());
         return events.stream()
                 .map(event -> event.position().recovery() == recovery
-                        ? new Event(
-                                event.position().with(event.position().time(), reached), event.value())
+                        ? new Event(event.position().with(event.position().time(), reached), event.value())
                         : event)
                 .toList();
     }

@@ -49,10 +49,13 @@ public final class BudgetForecast {
     public void start(MusterNode node) {
         watch(() -> KeyBudgets.of(node.config(), node.metrics()));
         node.telemetry().gauge("muster_budgets_exhausting", () -> expected.size());
-        node.telemetry().gauge("muster_budget_seconds_left", () -> expected.stream()
-                .findFirst()
-                .map(first -> first.left.toSeconds())
-                .orElse(-1L));
+        node.telemetry()
+                .gauge(
+                        "muster_budget_seconds_left",
+                        () -> expected.stream()
+                                .findFirst()
+                                .map(first -> first.left.toSeconds())
+                                .orElse(-1L));
         nextSample = Waits.deadline(node.host(), SAMPLE_EVERY);
         nextLog = nextSample;
         // Uses a driver for user code, because reading the metrics also calls the application's gauges.

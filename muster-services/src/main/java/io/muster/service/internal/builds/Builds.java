@@ -538,8 +538,10 @@ public final class Builds {
         if (now != null && !history.has(new Definition(0, className, 0, List.of()))) {
             // Also requires this build to be outdated, because a node of the same build that started later may have
             // been the first to use the class.
-            refuseIfNewer(now, "the class " + Names.shown(className, 100), () -> history.newerNamed(className)
-                    .filter(_ -> outdated()));
+            refuseIfNewer(
+                    now,
+                    "the class " + Names.shown(className, 100),
+                    () -> history.newerNamed(className).filter(_ -> outdated()));
         }
     }
 
@@ -619,8 +621,10 @@ public final class Builds {
     private CompletableFuture<?> exchange(Started now, String member) {
         long revision = history.revision();
         byte[] own = HistoryFile.CODEC.encode(history.entries());
-        Asked<byte[]> asked =
-                now.node().host().system().withCallbacks(() -> HISTORY.ask(now.node().requests(), member, own, ASK));
+        Asked<byte[]> asked = now.node()
+                .host()
+                .system()
+                .withCallbacks(() -> HISTORY.ask(now.node().requests(), member, own, ASK));
         return asked.later().thenAccept(reply -> {
             // A member that does not serve the topic has no history.
             if (!(reply instanceof Reply.NotServed<byte[]>)) {

@@ -144,7 +144,8 @@ final class RetypedPlaces {
                 return true;
             }
         }
-        if (answers.size() == asked.size() || !Waits.left(node.host(), patientUntil).isPositive()) {
+        if (answers.size() == asked.size()
+                || !Waits.left(node.host(), patientUntil).isPositive()) {
             harmless.add(other);
             conflicts.remove(other);
         }

@@ -231,8 +231,9 @@ final class ValueTrial {
     private boolean hasOtherForm(StoredPlace place) {
         List<Definition> written = history.writtenTypes(place.definition());
         return (!written.isEmpty() && !written.contains(place.definition()))
-                || place.code().outlines().stream().anyMatch(outline -> others(outline).stream()
-                        .anyMatch(other -> !outline.members().containsAll(other.members())));
+                || place.code().outlines().stream()
+                        .anyMatch(outline -> others(outline).stream()
+                                .anyMatch(other -> !outline.members().containsAll(other.members())));
     }
 
     private OptionalInt ask(StoredPlace place) {

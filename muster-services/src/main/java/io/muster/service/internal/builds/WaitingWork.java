@@ -77,8 +77,10 @@ public final class WaitingWork {
         if (node.config().client()) {
             return;
         }
-        node.telemetry().gauge("muster_work_awaiting_code", () -> olderThan(Duration.ZERO)
-                .size());
+        node.telemetry()
+                .gauge(
+                        "muster_work_awaiting_code",
+                        () -> olderThan(Duration.ZERO).size());
         ABLE.serve(node.requests(), question -> {
             List<Definition> needs = question.all();
             byte[] answer = new byte[needs.size()];
@@ -172,7 +174,8 @@ public final class WaitingWork {
                 .toList();
         List<String> members = needs.isEmpty() ? List.of() : Members.othersWithServices(node);
         var asked = ABLE.askAll(node.requests(), members, new Needs(needs), ASK);
-        Map<String, byte[]> answers = Waits.replies(node.host(), asked, Driver.IDLE).answers();
+        Map<String, byte[]> answers =
+                Waits.replies(node.host(), asked, Driver.IDLE).answers();
         Map<Definition, Survey> found = new HashMap<>();
         for (int i = 0; i < needs.size(); i++) {
             int index = i;

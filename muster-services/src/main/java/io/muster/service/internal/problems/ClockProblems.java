@@ -43,14 +43,16 @@ public record ClockProblems(MusterNode node) implements ProblemSource {
         Map<String, Long> ahead = clock.groupsAhead();
         if (!ahead.isEmpty()) {
             Set<String> present = Set.copyOf(node.groups());
-            findings.add("log times", () -> ahead.entrySet().stream()
-                    .filter(group -> present.contains(group.getKey()))
-                    .map(group -> ProblemKind.WRONG_CLOCK.inCluster(
-                            "group " + group.getKey(),
-                            "its log time stands still at " + Instant.ofEpochMilli(group.getValue()),
-                            1,
-                            ""))
-                    .toList());
+            findings.add(
+                    "log times",
+                    () -> ahead.entrySet().stream()
+                            .filter(group -> present.contains(group.getKey()))
+                            .map(group -> ProblemKind.WRONG_CLOCK.inCluster(
+                                    "group " + group.getKey(),
+                                    "its log time stands still at " + Instant.ofEpochMilli(group.getValue()),
+                                    1,
+                                    ""))
+                            .toList());
         }
     }
 

@@ -65,7 +65,8 @@ public final class HeapKeeper implements ProblemSource {
 
     /** Returns why a node must stay unready, which stops a rollout that has lowered its heap too far. */
     public static Optional<String> tooSmall(MusterNode node) {
-        return NodeInternals.of(node).heap()
+        return NodeInternals.of(node)
+                .heap()
                 .tooSmall()
                 .map(own -> ServiceCodes.HEAP_TOO_SMALL + " the stored data fills this node's heap of "
                         + (own.heap() >> 20) + " MiB: give it the heap of the other members, or remove data");

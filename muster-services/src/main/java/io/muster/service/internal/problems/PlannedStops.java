@@ -64,12 +64,13 @@ public final class PlannedStops {
         for (int round = 0; round < ROUNDS && !untold.isEmpty(); round++) {
             CompletableFuture<Boolean> told = new CompletableFuture<>();
             for (String member : untold) {
-                STOPS.ask(node.requests(), member, node.id(), ROUND.multipliedBy(ROUNDS)).onAnswer(_ -> {
-                    untold.remove(member);
-                    if (untold.isEmpty()) {
-                        told.complete(true);
-                    }
-                });
+                STOPS.ask(node.requests(), member, node.id(), ROUND.multipliedBy(ROUNDS))
+                        .onAnswer(_ -> {
+                            untold.remove(member);
+                            if (untold.isEmpty()) {
+                                told.complete(true);
+                            }
+                        });
             }
             Waits.doneUninterruptibly(node.host(), told, ROUND);
         }

@@ -148,7 +148,9 @@ public final class ProblemMonitor {
                 .thenCompose(reply -> reply instanceof Reply.NotServed<Report>
                         ? STATUS.ask(node.requests(), member, group, TIMEOUT)
                                 .later()
-                                .thenApply(told -> only(member, NodeProblems.of(told.answer().stream().toList())))
+                                .thenApply(told -> only(
+                                        member,
+                                        NodeProblems.of(told.answer().stream().toList())))
                         : CompletableFuture.completedFuture(reply.orThrow()));
     }
 
@@ -169,8 +171,9 @@ public final class ProblemMonitor {
             findings.addOwn("status", () -> status.own(groups));
             sources.forEach(source -> source.findProblems(findings));
             Map<String, Long> byKind = new HashMap<>();
-            findings.scopes().forEach(scope -> scope.problems()
-                    .forEach(each -> byKind.merge(each.kind(), each.count(), Long::sum)));
+            findings.scopes()
+                    .forEach(scope ->
+                            scope.problems().forEach(each -> byKind.merge(each.kind(), each.count(), Long::sum)));
             known = new Counts(byKind, Waits.deadline(node.host(), SCRAPE));
             counts = known;
         }

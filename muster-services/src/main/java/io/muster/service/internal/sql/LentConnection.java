@@ -35,13 +35,12 @@ final class LentConnection implements InvocationHandler, AutoCloseable {
             throw new SQLException(ServiceCodes.CONNECTION_MISUSED
                     + " the step of this connection has ended: use it only inside the method");
         }
-        boolean ends =
-                switch (name) {
-                    case "commit", "abort" -> true;
-                    case "rollback" -> arguments == null;
-                    case "setAutoCommit" -> arguments != null && arguments[0].equals(true);
-                    default -> false;
-                };
+        boolean ends = switch (name) {
+            case "commit", "abort" -> true;
+            case "rollback" -> arguments == null;
+            case "setAutoCommit" -> arguments != null && arguments[0].equals(true);
+            default -> false;
+        };
         if (ends) {
             throw new SQLException(ServiceCodes.CONNECTION_MISUSED + " " + name
                     + " is not allowed in a method with sql = true: return to commit, or throw to roll back");

@@ -59,7 +59,8 @@ public final class HeapGate {
         Host host = node.host();
         countedUntil.values().removeIf(until -> !Waits.left(host, until).isPositive());
         while (!waiting.isEmpty()
-                && (countedUntil.size() < ATTEMPTS_MAX || !NodeInternals.of(node).heap().isCritical())) {
+                && (countedUntil.size() < ATTEMPTS_MAX
+                        || !NodeInternals.of(node).heap().isCritical())) {
             Turn next = waiting.removeFirst();
             countedUntil.put(next, Waits.deadline(host, COUNTED));
             next.granted.complete(true);

@@ -73,11 +73,13 @@ public final class Stalls implements ProblemSource {
         waiting.start(node);
         if (!node.config().client()) {
             for (WorkKind kind : WorkKind.values()) {
-                node.telemetry().gauge("muster_work_stalled_seconds{work=\"" + kind.label() + "\"}", () -> all().filter(
-                                stall -> stall.kind() == kind)
-                        .mapToLong(stall -> stall.age().toSeconds())
-                        .max()
-                        .orElse(0));
+                node.telemetry()
+                        .gauge(
+                                "muster_work_stalled_seconds{work=\"" + kind.label() + "\"}",
+                                () -> all().filter(stall -> stall.kind() == kind)
+                                        .mapToLong(stall -> stall.age().toSeconds())
+                                        .max()
+                                        .orElse(0));
             }
             budgets.start(node);
             driver.start(this::step);
@@ -221,20 +223,27 @@ public final class Stalls implements ProblemSource {
         findings.addOwn(
                 "stuck work", () -> stuck().stream().map(Stalls::problem).toList());
         findings.addOwn("warnings", () -> warnings.current(started().node.host()));
-        findings.addOwn("budgets", () -> budgets.exhausting().stream()
-                .map(each -> ProblemKind.BUDGET_FILLING.onNode(started().node.id(), each.budget(), each.message()))
-                .toList());
+        findings.addOwn(
+                "budgets",
+                () -> budgets.exhausting().stream()
+                        .map(each ->
+                                ProblemKind.BUDGET_FILLING.onNode(started().node.id(), each.budget(), each.message()))
+                        .toList());
         findings.addIfHeld(
-                "abandoned fields", () -> Optional.of(waiting.builds().abandonedFields())
+                "abandoned fields",
+                () -> Optional.of(waiting.builds().abandonedFields())
                         .filter(fields -> !fields.isEmpty())
                         .map(fields -> fields.stream().map(Stalls::abandoned).toList()));
-        findings.addOwn("waiting work", () -> waiting.namesByCause().entrySet().stream()
-                .map(cause -> ProblemKind.STRANDED_WORK.inCluster(
-                        "",
-                        ServiceCodes.WAITS_FOR_OTHER_CODE + " waiting for " + Redaction.withoutValues(cause.getKey()),
-                        cause.getValue().size(),
-                        cause.getValue().getFirst()))
-                .toList());
+        findings.addOwn(
+                "waiting work",
+                () -> waiting.namesByCause().entrySet().stream()
+                        .map(cause -> ProblemKind.STRANDED_WORK.inCluster(
+                                "",
+                                ServiceCodes.WAITS_FOR_OTHER_CODE + " waiting for "
+                                        + Redaction.withoutValues(cause.getKey()),
+                                cause.getValue().size(),
+                                cause.getValue().getFirst()))
+                        .toList());
     }
 
     private static Problem abandoned(String field) {

@@ -112,8 +112,13 @@ public final class JobClient implements Jobs {
             throw new IllegalArgumentException(bean.getName() + " is anonymous. Give the job a name");
         }
         Method method = found.getFirst();
-        declare(bean, method, options, keyWindow, arguments -> catalog.contexts()
-                .<@Nullable Object>inScope(() -> WorkflowCatalog.invoke(method, instance, arguments)));
+        declare(
+                bean,
+                method,
+                options,
+                keyWindow,
+                arguments -> catalog.contexts()
+                        .<@Nullable Object>inScope(() -> WorkflowCatalog.invoke(method, instance, arguments)));
     }
 
     @Override

@@ -55,8 +55,12 @@ final class LockQueries {
     record Claims(Map<Long, Long> tokens) {}
 
     LockQueries(ServiceGroup<?, ?> group, LockTable table) {
-        status = ServiceQuery.declare(group, "lock", String.class, LockStatus.class, name -> table.status(name)
-                .orElse(null));
+        status = ServiceQuery.declare(
+                group,
+                "lock",
+                String.class,
+                LockStatus.class,
+                name -> table.status(name).orElse(null));
         holders = ServiceQuery.declare(group, "holders", StoredNames.class, Holders.class, names -> {
             Map<String, Holder> found = new HashMap<>();
             names.all().forEach(name -> table.holder(name).ifPresent(holder -> found.put(name, holder)));

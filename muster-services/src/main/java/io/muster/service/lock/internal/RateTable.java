@@ -152,15 +152,14 @@ public final class RateTable {
         CountLimits limits = NodeInternals.of(group.node()).limits();
         String remedy = "use fewer names or shorter periods, or raise the heap";
         limits.watch(
-                new Limit("rate limiters", sizeFor(NodeInternals.of(group.node()).heap()), true, remedy),
+                new Limit(
+                        "rate limiters", sizeFor(NodeInternals.of(group.node()).heap()), true, remedy),
                 () -> group.local(windows::size));
         limits.watchEach(
                 PERIODS,
                 () -> group.local(() -> further.stream()
                         .collect(Collectors.toMap(
-                                key -> key.substring(0, key.indexOf(SEPARATOR)),
-                                _ -> 2,
-                                (count, _) -> count + 1))));
+                                key -> key.substring(0, key.indexOf(SEPARATOR)), _ -> 2, (count, _) -> count + 1))));
     }
 
     /**
@@ -168,12 +167,11 @@ public final class RateTable {
      * if the table is full, and {@code OtherPeriod} if the limiter may not get another window.
      */
     public CoordinationReply apply(RateCommand rate, ApplyContext context) {
-        RateCommand.Reserve command =
-                switch (rate) {
-                    case RateCommand.Reserve plain -> plain;
-                    case RateCommand.AddPeriod add -> add.reserve();
-                    case RateCommand.BeyondTable beyond -> beyond.reserve();
-                };
+        RateCommand.Reserve command = switch (rate) {
+            case RateCommand.Reserve plain -> plain;
+            case RateCommand.AddPeriod add -> add.reserve();
+            case RateCommand.BeyondTable beyond -> beyond.reserve();
+        };
         long now = context.time().toEpochMilli();
         SortedMap<String, Window> others = windowsOf(command.name(), context);
         for (String key : others.keySet()) {

@@ -200,16 +200,19 @@ final class Access implements ProblemSource {
         if (file != null) {
             TokensFile tokens = file;
             Instant now = node.host().clock().instant();
-            findings.addOwn("tokens", () -> Stream.concat(
-                            tokens.faults().stream()
-                                    .map(fault -> ProblemKind.CREDENTIALS_EXPIRING.onNode(node.id(), "", fault)),
-                            tokens.expiring(now.plus(EXPIRY_NOTICE)).stream()
-                                    .map(grant -> ProblemKind.CREDENTIALS_EXPIRING.onNode(
-                                            node.id(),
-                                            grant.name(),
-                                            "it " + (grant.expiry().isAfter(now) ? "expires" : "expired") + " at "
-                                                    + grant.expiry())))
-                    .toList());
+            findings.addOwn(
+                    "tokens",
+                    () -> Stream.concat(
+                                    tokens.faults().stream()
+                                            .map(fault ->
+                                                    ProblemKind.CREDENTIALS_EXPIRING.onNode(node.id(), "", fault)),
+                                    tokens.expiring(now.plus(EXPIRY_NOTICE)).stream()
+                                            .map(grant -> ProblemKind.CREDENTIALS_EXPIRING.onNode(
+                                                    node.id(),
+                                                    grant.name(),
+                                                    "it " + (grant.expiry().isAfter(now) ? "expires" : "expired")
+                                                            + " at " + grant.expiry())))
+                            .toList());
         }
     }
 

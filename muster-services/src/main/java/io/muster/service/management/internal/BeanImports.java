@@ -112,8 +112,12 @@ final class BeanImports implements ImportTarget<byte[]> {
         }
         if (commands == null) {
             var merge = new ProbeScope().run(() -> found.lines.parse(entries));
-            return read(node, group, bean, timeout, object -> merge.plan(object.instance(), overwrite)
-                    .outcomes());
+            return read(
+                    node,
+                    group,
+                    bean,
+                    timeout,
+                    object -> merge.plan(object.instance(), overwrite).outcomes());
         }
         byte[] command = found.importer.command(found.field, overwrite, entries);
         return found.importer.outcomes(

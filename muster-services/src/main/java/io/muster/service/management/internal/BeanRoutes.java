@@ -36,7 +36,9 @@ public final class BeanRoutes {
     BeanRoutes(MusterNode node) {
         this.node = node;
         this.exports = new BeanExports(
-                node.host(), node.config().storage().dataDirectory(), NodeInternals.of(node).heap()::fitsHere);
+                node.host(),
+                node.config().storage().dataDirectory(),
+                NodeInternals.of(node).heap()::fitsHere);
     }
 
     List<Route> routes() {
@@ -75,9 +77,11 @@ public final class BeanRoutes {
         List<BeanInfo> all = new ArrayList<>();
         for (String group : groups(in)) {
             if (!namesIn(group).isEmpty()) {
-                all.addAll(read(in, group, (beans, _) -> beans.stream()
-                        .map(bean -> info(bean, group))
-                        .toList()));
+                all.addAll(read(
+                        in,
+                        group,
+                        (beans, _) ->
+                                beans.stream().map(bean -> info(bean, group)).toList()));
             }
         }
         return all;

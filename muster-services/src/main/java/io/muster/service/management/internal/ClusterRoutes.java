@@ -98,10 +98,12 @@ final class ClusterRoutes {
                 Route.change(Operation.SHARDS_WEIGHT, this::setWeight),
                 Route.change(Operation.LABELS, this::setLabels),
                 Route.change(Operation.SNAPSHOT, in -> eachGroup(in, node.administration()::snapshot)),
-                Route.change(Operation.STATE_ADOPT, in -> node.administration()
-                        .adoptState(group(in), in.text("id"), in.timeout())),
-                Route.change(Operation.WRITE_VOID, in -> node.administration()
-                        .voidWrite(group(in), in.index("index"), in.timeout())),
+                Route.change(
+                        Operation.STATE_ADOPT,
+                        in -> node.administration().adoptState(group(in), in.text("id"), in.timeout())),
+                Route.change(
+                        Operation.WRITE_VOID,
+                        in -> node.administration().voidWrite(group(in), in.index("index"), in.timeout())),
                 Route.of(Operation.LOG_COMPACT, Map.class, this::compact),
                 Route.of(
                         Operation.BACKUP,

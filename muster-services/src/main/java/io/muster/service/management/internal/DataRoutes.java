@@ -67,10 +67,12 @@ public final class DataRoutes {
 
     private List<CollectionInfo> list(Arguments in) {
         int limit = limit(in);
-        return read(in, all -> all.list()
-                .filter(each -> each.name().compareTo(in.text("after")) > 0)
-                .limit(limit)
-                .toList());
+        return read(
+                in,
+                all -> all.list()
+                        .filter(each -> each.name().compareTo(in.text("after")) > 0)
+                        .limit(limit)
+                        .toList());
     }
 
     private CollectionPage page(Arguments in) {

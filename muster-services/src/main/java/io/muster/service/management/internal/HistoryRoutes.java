@@ -154,26 +154,32 @@ public final class HistoryRoutes {
         }
         String group = group(in);
         Rewindable code = code(in, group);
-        return beans.exports().lines(unmasked, in.timeout(), export -> history()
-                .rewind(group, code, index, time, in.timeout(), past -> {
-                    Instant then = time == null ? past.time() : time;
-                    export.describe("node", node.id())
-                            .describe("time", then)
-                            .describe("groups", Map.of(group, past.index()));
-                    String name = in.text("bean");
-                    if (!(code instanceof CollectionHistory collections)) {
-                        export.addBeans(group, HandlerTraits.of(past.handler()).state().stateObjects(), name);
-                    } else if (name.isEmpty()
-                            || collections.contents(then).info(name).isPresent()) {
-                        export.addCollections(collections.contents(then), name);
-                    }
-                    try {
-                        export.spoolAll(past.check());
-                    } catch (IOException e) {
-                        throw History.refusal("the rewound state was not exported: " + e.getMessage()
-                                + ". Allow more time, or make space in the data directory");
-                    }
-                    return export;
-                }));
+        return beans.exports()
+                .lines(
+                        unmasked,
+                        in.timeout(),
+                        export -> history().rewind(group, code, index, time, in.timeout(), past -> {
+                            Instant then = time == null ? past.time() : time;
+                            export.describe("node", node.id())
+                                    .describe("time", then)
+                                    .describe("groups", Map.of(group, past.index()));
+                            String name = in.text("bean");
+                            if (!(code instanceof CollectionHistory collections)) {
+                                export.addBeans(
+                                        group,
+                                        HandlerTraits.of(past.handler()).state().stateObjects(),
+                                        name);
+                            } else if (name.isEmpty()
+                                    || collections.contents(then).info(name).isPresent()) {
+                                export.addCollections(collections.contents(then), name);
+                            }
+                            try {
+                                export.spoolAll(past.check());
+                            } catch (IOException e) {
+                                throw History.refusal("the rewound state was not exported: " + e.getMessage()
+                                        + ". Allow more time, or make space in the data directory");
+                            }
+                            return export;
+                        }));
     }
 }

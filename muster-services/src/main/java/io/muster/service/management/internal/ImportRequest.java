@@ -77,9 +77,9 @@ final class ImportRequest {
         List<String> source = Stream.of("bean", "group", "field", "collection", "entity")
                 .map(line::text)
                 .toList();
-        changes.addAll(LineAdaptation.run(
-                () -> shares.computeIfAbsent(source, _ -> target(line).map(target -> new Share<>(target)))
-                        .ifPresentOrElse(share -> add(share, line), () -> dropped.set(lines++))));
+        changes.addAll(LineAdaptation.run(() -> shares.computeIfAbsent(
+                        source, _ -> target(line).map(target -> new Share<>(target)))
+                .ifPresentOrElse(share -> add(share, line), () -> dropped.set(lines++))));
     }
 
     private <E> void add(Share<E> share, ExportLine line) {
@@ -103,8 +103,9 @@ final class ImportRequest {
     private Optional<? extends ImportTarget<?>> target(ExportLine line) {
         String collection = line.text("collection");
         if (!collection.isEmpty()) {
-            return ofService(Service.COLLECTIONS, () -> ((DataModule) services.collections())
-                    .importInto(collection, line.text("type")));
+            return ofService(
+                    Service.COLLECTIONS,
+                    () -> ((DataModule) services.collections()).importInto(collection, line.text("type")));
         } else if (line.has("entity")) {
             return ofService(Service.ENTITIES, () -> new EntityImport(services.entities(), line.text("entity")));
         } else if (!line.has("bean")) {

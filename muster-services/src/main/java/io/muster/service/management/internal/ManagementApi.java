@@ -138,9 +138,12 @@ public final class ManagementApi {
                     Operation.PROBLEMS, Problem.class, _ -> problems.view().problems()));
         }
         all.add(Route.list(Operation.CONFIG, Setting.class, _ -> settings));
-        all.add(Route.list(Operation.EVENTS_RECENT, ManagementEvent.class, in -> log.after(in.text("after")).stream()
-                .filter(EventLog.filter(in.text("type")))
-                .toList()));
+        all.add(Route.list(
+                Operation.EVENTS_RECENT,
+                ManagementEvent.class,
+                in -> log.after(in.text("after")).stream()
+                        .filter(EventLog.filter(in.text("type")))
+                        .toList()));
         all.add(Route.of(Operation.EVENTS, String.class, in -> {
             String resumed = in.request.header("Last-Event-ID");
             return log.stream(

@@ -115,13 +115,11 @@ final class OpenApi {
 
     private static Map<String, Object> parameter(String declared) {
         String name = declared.replace("!", "");
-        String type =
-                switch (name) {
-                    case "limit", "weight", "slot", "priority", "concurrency", "keyConcurrency", "capacity" ->
-                        "integer";
-                    case "learner", "dryRun", "all", "unmasked", "ifAbsent", "oldestFirst", "create" -> "boolean";
-                    default -> "string";
-                };
+        String type = switch (name) {
+            case "limit", "weight", "slot", "priority", "concurrency", "keyConcurrency", "capacity" -> "integer";
+            case "learner", "dryRun", "all", "unmasked", "ifAbsent", "oldestFirst", "create" -> "boolean";
+            default -> "string";
+        };
         return object(
                 "name",
                 name,

@@ -12,8 +12,11 @@ import java.util.function.Supplier;
 record OutboxRoutes(Supplier<Services> services) {
     List<Route> routes() {
         return List.of(
-                Route.list(Operation.OUTBOX_DEAD_LETTERS, OutboxDeadLetter.class, in -> CauseFilter.of(in)
-                        .letters(in, outbox()::deadLetters, OutboxDeadLetter::id, OutboxDeadLetter::failure)),
+                Route.list(
+                        Operation.OUTBOX_DEAD_LETTERS,
+                        OutboxDeadLetter.class,
+                        in -> CauseFilter.of(in)
+                                .letters(in, outbox()::deadLetters, OutboxDeadLetter::id, OutboxDeadLetter::failure)),
                 Route.change(Operation.OUTBOX_RETRY, in -> found(outbox().retry(in.text("id")), in)),
                 Route.change(Operation.OUTBOX_DROP, in -> found(outbox().drop(in.text("id")), in)));
     }

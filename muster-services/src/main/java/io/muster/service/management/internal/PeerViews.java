@@ -76,13 +76,17 @@ final class PeerViews {
 
     /** Returns the load of the members of a group that answer in time. */
     List<NodeLoad> loads(String group) {
-        return askAll(LOAD, node.glance(group).members().stream().map(Member::id)).toList();
+        return askAll(LOAD, node.glance(group).members().stream().map(Member::id))
+                .toList();
     }
 
     /** Returns the releases of all groups, as each other member that answers in time sees them. */
     List<Administration.ReleaseStatus> releases() {
-        Stream<String> others = Members.ofFirstGroup(node).stream().map(Member::id).filter(id -> !id.equals(node.id()));
-        return askAll(RELEASES, others).flatMap(answer -> answer.groups().stream()).toList();
+        Stream<String> others =
+                Members.ofFirstGroup(node).stream().map(Member::id).filter(id -> !id.equals(node.id()));
+        return askAll(RELEASES, others)
+                .flatMap(answer -> answer.groups().stream())
+                .toList();
     }
 
     private <A> Stream<A> askAll(Question<Empty, A> question, Stream<String> members) {

@@ -27,9 +27,10 @@ record QueueRoutes(Supplier<Services> services) {
 
     List<Route> routes() {
         return List.of(
-                Route.list(Operation.QUEUES, QueueOperations.QueueInfo.class, _ -> queues().list().stream()
-                        .map(this::shown)
-                        .toList()),
+                Route.list(
+                        Operation.QUEUES,
+                        QueueOperations.QueueInfo.class,
+                        _ -> queues().list().stream().map(this::shown).toList()),
                 Route.of(
                         Operation.QUEUES_STATUS,
                         QueueOperations.QueueInfo.class,

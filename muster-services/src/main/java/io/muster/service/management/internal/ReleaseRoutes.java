@@ -30,11 +30,14 @@ final class ReleaseRoutes {
     List<Route> routes() {
         return List.of(
                 Route.list(Operation.RELEASES, Administration.ReleaseStatus.class, _ -> statuses()),
-                Route.change(Operation.RELEASES_SWITCH, in -> node.administration()
-                        .switchRelease(ClusterRoutes.group(node, in), in.timeout())),
+                Route.change(
+                        Operation.RELEASES_SWITCH,
+                        in -> node.administration().switchRelease(ClusterRoutes.group(node, in), in.timeout())),
                 Route.change(Operation.RELEASES_ACCEPT_LOSS, this::acceptLoss),
-                Route.list(Operation.RELEASES_ACCEPT_FIELD_LOSS, String.class, _ -> services.unwrap(Builds.class)
-                        .acceptLoss()),
+                Route.list(
+                        Operation.RELEASES_ACCEPT_FIELD_LOSS,
+                        String.class,
+                        _ -> services.unwrap(Builds.class).acceptLoss()),
                 Route.of(Operation.RELEASES_FORCE, Replay.class, this::force));
     }
 

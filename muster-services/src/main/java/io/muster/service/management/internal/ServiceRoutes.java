@@ -33,9 +33,11 @@ record ServiceRoutes(Services services) {
                         List.of(
                                 Route.change(Operation.CLOCK_ACCEPT, this::acceptClock),
                                 Route.change(Operation.RESUME, this::resume),
-                                Route.of(Operation.ERASE, ClusterErasure.ErasureReport.class, in -> services.unwrap(
-                                                ClusterErasure.class)
-                                        .eraseAll(in.timeout()))),
+                                Route.of(
+                                        Operation.ERASE,
+                                        ClusterErasure.ErasureReport.class,
+                                        in -> services.unwrap(ClusterErasure.class)
+                                                .eraseAll(in.timeout()))),
                         tasks(),
                         new WorkflowRoutes(() -> with(Service.WORKFLOWS)).routes(),
                         new QueueRoutes(() -> with(Service.WORKFLOWS)).routes(),
@@ -75,19 +77,27 @@ record ServiceRoutes(Services services) {
         return List.of(
                 Route.list(Operation.LOCKS, LockStatus.class, this::locks),
                 Route.change(Operation.LOCKS_REVOKE, this::revoke),
-                Route.list(Operation.SINGLETONS, LockStatus.class, _ -> with(Service.LOCKS)
-                        .singletons()
-                        .list()),
-                Route.list(Operation.TASKS, TaskStatus.class, _ -> with(Service.LOCKS)
-                        .tasks()
-                        .list()),
-                Route.change(Operation.TASKS_FORGET, in -> with(Service.LOCKS)
-                        .tasks()
-                        .forget(in.choice("kind", TaskStatus.Kind.class).orElseThrow(), in.text("name"))),
-                Route.list(Operation.SCHEDULES, ScheduleStatus.class, _ -> schedules()
-                        .list()),
-                Route.list(Operation.SCHEDULES_RECORDS, RunRecord.class, in -> schedules()
-                        .records(in.text("name"))),
+                Route.list(
+                        Operation.SINGLETONS,
+                        LockStatus.class,
+                        _ -> with(Service.LOCKS).singletons().list()),
+                Route.list(
+                        Operation.TASKS,
+                        TaskStatus.class,
+                        _ -> with(Service.LOCKS).tasks().list()),
+                Route.change(
+                        Operation.TASKS_FORGET,
+                        in -> with(Service.LOCKS)
+                                .tasks()
+                                .forget(in.choice("kind", TaskStatus.Kind.class).orElseThrow(), in.text("name"))),
+                Route.list(
+                        Operation.SCHEDULES,
+                        ScheduleStatus.class,
+                        _ -> schedules().list()),
+                Route.list(
+                        Operation.SCHEDULES_RECORDS,
+                        RunRecord.class,
+                        in -> schedules().records(in.text("name"))),
                 Route.changeIfNeeded(Operation.SCHEDULES_PAUSE, in -> setPaused(in.text("name"), true)),
                 Route.changeIfNeeded(Operation.SCHEDULES_RESUME, in -> setPaused(in.text("name"), false)),
                 Route.change(Operation.SCHEDULES_DELETE, in -> schedules().delete(in.text("name"))),
@@ -136,8 +146,9 @@ record ServiceRoutes(Services services) {
                 Route.list(Operation.STREAMS, ChannelStatus.class, _ -> topics().channels()),
                 Route.change(
                         Operation.TOPICS_SEEK, in -> topics().seek(in.text("topic"), in.text("consumer"), offset(in))),
-                Route.change(Operation.TOPICS_DELETE_CONSUMER, in -> topics().deleteConsumer(
-                                in.text("topic"), in.text("consumer"))));
+                Route.change(
+                        Operation.TOPICS_DELETE_CONSUMER,
+                        in -> topics().deleteConsumer(in.text("topic"), in.text("consumer"))));
     }
 
     private static long offset(Arguments in) {
@@ -173,13 +184,21 @@ record ServiceRoutes(Services services) {
 
     private List<Route> entityStates() {
         return List.of(
-                Route.list(Operation.ENTITIES_STATES, SavedState.class, in -> entities()
-                        .largestStates(in.text("shard"), in.number("limit", 100))),
-                Route.list(Operation.ENTITIES_LIST, SavedState.class, in -> new EntityInspection(entities())
-                        .list(in.text("type"), in.text("after"), in.number("limit", 100))),
-                Route.of(Operation.ENTITIES_STATE, EntityInspection.Shown.class, in -> new EntityInspection(entities())
-                        .state(in.text("type"), in.text("id"))
-                        .orElseThrow(() -> noState(in))),
+                Route.list(
+                        Operation.ENTITIES_STATES,
+                        SavedState.class,
+                        in -> entities().largestStates(in.text("shard"), in.number("limit", 100))),
+                Route.list(
+                        Operation.ENTITIES_LIST,
+                        SavedState.class,
+                        in -> new EntityInspection(entities())
+                                .list(in.text("type"), in.text("after"), in.number("limit", 100))),
+                Route.of(
+                        Operation.ENTITIES_STATE,
+                        EntityInspection.Shown.class,
+                        in -> new EntityInspection(entities())
+                                .state(in.text("type"), in.text("id"))
+                                .orElseThrow(() -> noState(in))),
                 Route.change(Operation.ENTITIES_DELETE_STATE, in -> {
                     if (!entities().deleteState(in.text("type"), in.text("id"))) {
                         throw noState(in);

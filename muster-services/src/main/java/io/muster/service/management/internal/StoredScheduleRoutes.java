@@ -29,15 +29,18 @@ record StoredScheduleRoutes(Supplier<Services> services) {
 
     List<Route> routes() {
         return List.of(
-                Route.list(Operation.STORED_SCHEDULES, StoredScheduleStatus.class, in -> schedules()
-                        .list(in.text("prefix"), in.text("after"), in.number("limit", 100))),
+                Route.list(
+                        Operation.STORED_SCHEDULES,
+                        StoredScheduleStatus.class,
+                        in -> schedules().list(in.text("prefix"), in.text("after"), in.number("limit", 100))),
                 Route.of(Operation.STORED_SCHEDULES_STATUS, StoredScheduleStatus.class, this::find),
                 Route.of(Operation.STORED_SCHEDULES_PUT, StoredScheduleOperations.Stored.class, this::put),
                 Route.change(Operation.STORED_SCHEDULES_RESCHEDULE, this::reschedule),
                 change(Operation.STORED_SCHEDULES_PAUSE, status -> !status.paused(), StoredSchedules::pause),
                 change(Operation.STORED_SCHEDULES_RESUME, StoredScheduleStatus::paused, StoredSchedules::resume),
-                Route.change(Operation.STORED_SCHEDULES_TRIGGER, in -> ((StoredScheduleClient) schedules())
-                        .trigger(in.text("name"))),
+                Route.change(
+                        Operation.STORED_SCHEDULES_TRIGGER,
+                        in -> ((StoredScheduleClient) schedules()).trigger(in.text("name"))),
                 Route.change(Operation.STORED_SCHEDULES_BACKFILL, this::backfill),
                 change(
                         Operation.STORED_SCHEDULES_CANCEL_BACKFILL,

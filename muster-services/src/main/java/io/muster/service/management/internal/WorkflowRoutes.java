@@ -46,25 +46,35 @@ record WorkflowRoutes(Supplier<Services> services) {
 
     private List<Route> lists() {
         return List.of(
-                Route.of(Operation.WORKFLOWS, WorkflowViews.Page.class, in -> views(in)
-                        .page(workflows().list(query(in)))),
-                Route.of(Operation.WORKFLOWS_SEARCH, WorkflowViews.Page.class, in -> views(in)
-                        .page(CauseFilter.of(in).search(services.get(), source(workflows(), in), search(in)))),
+                Route.of(
+                        Operation.WORKFLOWS,
+                        WorkflowViews.Page.class,
+                        in -> views(in).page(workflows().list(query(in)))),
+                Route.of(
+                        Operation.WORKFLOWS_SEARCH,
+                        WorkflowViews.Page.class,
+                        in -> views(in)
+                                .page(CauseFilter.of(in).search(services.get(), source(workflows(), in), search(in)))),
                 Route.of(Operation.WORKFLOWS_PARENT, WorkflowViews.Page.class, this::parent),
-                Route.list(Operation.WORKFLOWS_COUNTS, WorkflowSearch.Count.class, _ -> workflows()
-                        .counts()),
+                Route.list(
+                        Operation.WORKFLOWS_COUNTS,
+                        WorkflowSearch.Count.class,
+                        _ -> workflows().counts()),
                 Route.list(Operation.WORKFLOWS_TYPES, JsonCalls.Signature.class, _ -> json().signatures()));
     }
 
     private List<Route> reads() {
         return List.of(
-                Route.of(Operation.WORKFLOWS_EXECUTION, WorkflowViews.Execution.class, in -> views(in)
-                        .execution(details(in))),
+                Route.of(
+                        Operation.WORKFLOWS_EXECUTION,
+                        WorkflowViews.Execution.class,
+                        in -> views(in).execution(details(in))),
                 Route.list(Operation.WORKFLOWS_HISTORY, WorkflowViews.Step.class, this::history),
                 Route.list(Operation.WORKFLOWS_RETRY_PREVIEW, RetryStep.class, this::previewRetry),
-                Route.of(Operation.WORKFLOWS_PUBLISHED, Map.class, in -> views(in)
-                        .execution(execution(in).details())
-                        .published()),
+                Route.of(
+                        Operation.WORKFLOWS_PUBLISHED,
+                        Map.class,
+                        in -> views(in).execution(execution(in).details()).published()),
                 Route.of(Operation.WORKFLOWS_EXPORT, byte[].class, in -> {
                     byte[] text = execution(in).export().getBytes(StandardCharsets.UTF_8);
                     return ApiResponse.of(200, "application/octet-stream", out -> out.write(text));
@@ -74,8 +84,10 @@ record WorkflowRoutes(Supplier<Services> services) {
     private List<Route> repairs() {
         return List.of(
                 Route.changeIfNeeded(Operation.WORKFLOWS_CANCEL, this::cancel),
-                Route.change(Operation.WORKFLOWS_TERMINATE, in -> execution(in)
-                        .terminate(in.optional("reason").orElse("terminated by " + in.caller.name()))),
+                Route.change(
+                        Operation.WORKFLOWS_TERMINATE,
+                        in -> execution(in)
+                                .terminate(in.optional("reason").orElse("terminated by " + in.caller.name()))),
                 Route.changeIfNeeded(Operation.WORKFLOWS_RESUME, this::resume),
                 Route.change(Operation.WORKFLOWS_RETRY, this::retry),
                 Route.change(Operation.WORKFLOWS_RESTART, in -> execution(in).restart()),

@@ -85,11 +85,7 @@ public final class WriteRoutes {
      * @param bytes the size of the added entries
      * @param facts what the client needs to judge the file
      */
-    public record Imported(
-            String outcomes,
-            @Nullable String failure,
-            long bytes,
-            ImportFacts facts) {}
+    public record Imported(String outcomes, @Nullable String failure, long bytes, ImportFacts facts) {}
 
     /**
      * What a client needs to judge a file as a whole.
@@ -115,9 +111,10 @@ public final class WriteRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.list(Operation.BEANS_WRITES, WriteInfo.class, in -> writes(in).stream()
-                        .map(WriteRoutes::info)
-                        .toList()),
+                Route.list(
+                        Operation.BEANS_WRITES,
+                        WriteInfo.class,
+                        in -> writes(in).stream().map(WriteRoutes::info).toList()),
                 guarded(Operation.BEANS_CALL, this::call),
                 guarded(Operation.COLLECTIONS_PUT, this::put),
                 guarded(Operation.COLLECTIONS_REMOVE, this::remove),

@@ -156,13 +156,11 @@ final class OutboxTable {
     /** Records that an attempt has failed temporarily, and makes the row due again after {@code delay}. */
     void postpone(Row row, Sender.Result result, Duration delay) {
         // MySQL assigns from left to right, so doubt_since must come before the count that it reads.
-        String outcome =
-                switch (result.verdict()) {
-                    case LATER ->
-                        "doubt_since = case when doubts = 1 then 0 else doubt_since end, doubts = doubts - 1, ";
-                    case KEY_SPENT -> "doubt_since = 0, doubts = 0, key_number = key_number + 1, ";
-                    default -> "";
-                };
+        String outcome = switch (result.verdict()) {
+            case LATER -> "doubt_since = case when doubts = 1 then 0 else doubt_since end, doubts = doubts - 1, ";
+            case KEY_SPENT -> "doubt_since = 0, doubts = 0, key_number = key_number + 1, ";
+            default -> "";
+        };
         connections.update(
                 "update muster_outbox set " + outcome + "due = ?, failure = ?" + LIVE_ROW,
                 now() + delay.toMillis(),

@@ -46,7 +46,11 @@ public final class QueueClient implements Queues {
             QueueState.PART, "names", Boolean.class, QueueNames.class, (state, _) -> new QueueNames(state.queues()));
 
     private static final ShardQuery<Claim, HeldSlots> HELD = ShardQuery.of(
-            QueueState.PART, "held", Claim.class, HeldSlots.class, (state, claim) -> state.held(claim.queue()).stream()
+            QueueState.PART,
+            "held",
+            Claim.class,
+            HeldSlots.class,
+            (state, claim) -> state.held(claim.queue()).stream()
                     .filter(held -> held.key() == null || held.key().equals(claim.key()))
                     .findFirst()
                     .orElse(null));
@@ -68,8 +72,11 @@ public final class QueueClient implements Queues {
         this.client = shards.client(QueueState.PART);
         this.config = config;
         this.load = ShardQuery.of(
-                work, "queue-load", String.class, TicketTable.Load.class, (state, queue) -> state.tickets()
-                        .load(queue));
+                work,
+                "queue-load",
+                String.class,
+                TicketTable.Load.class,
+                (state, queue) -> state.tickets().load(queue));
         List.of(SETTINGS, NAMES, HELD, load).forEach(client::serve);
         this.gauges = new QueueGauges(
                 client,
@@ -82,8 +89,12 @@ public final class QueueClient implements Queues {
                         (state, _) -> new QueueNames(state.tickets().queues())),
                 config.limits().keySet());
         ShardLayout layout = client.layout();
-        NodeInternals.of(client.node()).limits().watchEach(QUEUES, () -> layout.all().stream()
-                .collect(Collectors.toMap(ShardId::name, shard -> (int) client.peek(shard, QueueState::defined))));
+        NodeInternals.of(client.node())
+                .limits()
+                .watchEach(
+                        QUEUES,
+                        () -> layout.all().stream().collect(Collectors.toMap(ShardId::name, shard ->
+                                (int) client.peek(shard, QueueState::defined))));
         shards.lead(QueueState.PART, leader -> {
             Map<String, QueueLimits> own = new TreeMap<>(config.limits());
             own.keySet().removeIf(queue -> !home(layout, queue).equals(leader.shard()));
@@ -93,9 +104,11 @@ public final class QueueClient implements Queues {
 
     /** Returns the slots for which work waits, of the queues whose home is a local shard. */
     public List<HeldSlots> heldIn(ShardId home) {
-        return client.examine(home, state -> state.queues().stream()
-                        .flatMap(queue -> state.held(queue).stream())
-                        .toList())
+        return client.examine(
+                        home,
+                        state -> state.queues().stream()
+                                .flatMap(queue -> state.held(queue).stream())
+                                .toList())
                 .orElse(List.of());
     }
 

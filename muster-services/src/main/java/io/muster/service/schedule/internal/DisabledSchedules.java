@@ -85,7 +85,8 @@ final class DisabledSchedules {
     private boolean isOffEverywhere(String name) {
         MusterNode node = group.node();
         return IS_OFF.askAll(node.requests(), Members.othersWithServices(node), name, Driver.IDLE).values().stream()
-                .allMatch(asked -> Waits.reply(node.host(), asked, Driver.IDLE).answer().orElse(false));
+                .allMatch(asked ->
+                        Waits.reply(node.host(), asked, Driver.IDLE).answer().orElse(false));
     }
 
     /** Asks again under the lock, because a node that has the schedule on may have held it meanwhile. */

@@ -302,17 +302,17 @@ public final class ScheduleService implements ClusterSchedules {
     List<Stall> stalls() {
         return registered.isEmpty()
                 ? List.of()
-                : group.local(
-                        () -> registered.entrySet().stream()
-                                .filter(each -> state.locks()
-                                        .holder(each.getKey())
-                                        .filter(holder -> holder.node()
-                                                .equals(group.node().id()))
-                                        .isPresent())
-                                .flatMap(each -> ScheduleStall.of(
+                : group.local(() -> registered.entrySet().stream()
+                        .filter(each -> state.locks()
+                                .holder(each.getKey())
+                                .filter(holder ->
+                                        holder.node().equals(group.node().id()))
+                                .isPresent())
+                        .flatMap(
+                                each -> ScheduleStall.of(
                                         state.tasks(), each.getKey(), each.getValue(), LogClock.timeOfDay(group.host()))
                                         .stream())
-                                .toList());
+                        .toList());
     }
 
     List<Problem> clockProblems() {

@@ -34,8 +34,7 @@ public final class TaskInventory {
     TaskInventory(ServiceGroup<CoordinationCommand, CoordinationReply> group, CoordinationState state) {
         this.group = group;
         this.state = state;
-        this.statuses =
-                ServiceQuery.declare(group, "tasks", Boolean.class, Statuses.class, _ -> new Statuses(all()));
+        this.statuses = ServiceQuery.declare(group, "tasks", Boolean.class, Statuses.class, _ -> new Statuses(all()));
     }
 
     /** Returns the singletons and then the schedules, each by name. */

@@ -78,7 +78,8 @@ final class FullShards {
 
     /** Returns whether a key is stored. Its call then only fetches the first outcome, and needs no room. */
     private boolean isRepetition(ShardState state, @Nullable String key) {
-        return key != null && NodeInternals.of(shards.node()).holdsKey(state.id().name(), key);
+        return key != null
+                && NodeInternals.of(shards.node()).holdsKey(state.id().name(), key);
     }
 
     private long millisUntilBudget(ShardState state, long bytes) {

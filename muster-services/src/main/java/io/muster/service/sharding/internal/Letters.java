@@ -48,8 +48,11 @@ final class Letters {
         sent = tables.table("sent", ShardId.class, Long.class, (_, _) -> 0);
         received = tables.table("received", ShardId.class, Long.class, (_, _) -> 0);
         holds = tables.table("holds", String.class, Long.class, (_, _) -> 0);
-        partials = tables.table("partials", ShardId.class, Partial.class, (_, row) -> row.start()
-                .size());
+        partials = tables.table(
+                "partials",
+                ShardId.class,
+                Partial.class,
+                (_, row) -> row.start().size());
         letters.index((slot, _, after) -> {
             TreeSet<Long> numbers = waiting.computeIfAbsent(slot.target(), _ -> new TreeSet<>());
             if (after != null) {

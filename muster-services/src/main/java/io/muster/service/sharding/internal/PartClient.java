@@ -85,11 +85,13 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
                 long max = shards.holds(shard)
                         ? shards.maxBytes(shard)
                         : shards.usages().read(shard, Consistency.LOCAL).limit();
-                throw shards.limit(shard).kindAt(max).overload(
-                        shard.name() + " (muster.shard.max-bytes=" + max
-                                + shards.limit(shard).advice(max) + ")",
-                        wait,
-                        null);
+                throw shards.limit(shard)
+                        .kindAt(max)
+                        .overload(
+                                shard.name() + " (muster.shard.max-bytes=" + max
+                                        + shards.limit(shard).advice(max) + ")",
+                                wait,
+                                null);
             }
         }
     }

@@ -189,7 +189,8 @@ final class PlacementPlanner {
     }
 
     private Offer call(String member, Request request) {
-        return Waits.reply(host, PLANNER.ask(node.requests(), member, request, MOVE), MOVE.plus(ASK)).orThrow();
+        return Waits.reply(host, PLANNER.ask(node.requests(), member, request, MOVE), MOVE.plus(ASK))
+                .orThrow();
     }
 
     void drain(String member, boolean value) {

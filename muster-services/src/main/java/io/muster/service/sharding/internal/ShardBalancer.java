@@ -226,7 +226,8 @@ final class ShardBalancer {
     }
 
     private Map<String, Offer> ask(List<String> voters) {
-        List<String> others = voters.stream().filter(voter -> !voter.equals(node.id())).toList();
+        List<String> others =
+                voters.stream().filter(voter -> !voter.equals(node.id())).toList();
         Map<String, Offer> offers = new TreeMap<>(Map.of(node.id(), own));
         var asked = OFFER.askAll(node.requests(), others, Empty.VALUE, ASK);
         offers.putAll(Waits.replies(node.host(), asked, Driver.IDLE).answers());

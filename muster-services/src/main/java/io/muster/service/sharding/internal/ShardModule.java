@@ -108,13 +108,17 @@ public final class ShardModule implements ServiceModule, ProblemSource, Evictabl
             shards.usages().export(runner.id());
             runner.start();
         }
-        node.telemetry().gauge("muster_shard_max_bytes", () -> layout.all().stream()
-                .mapToLong(id -> shards.limit(id).maxBytes())
-                .max()
-                .orElseThrow());
-        node.telemetry().gauge("muster_shards_led", () -> runners.keySet().stream()
-                .filter(node::isLeader)
-                .count());
+        node.telemetry()
+                .gauge(
+                        "muster_shard_max_bytes",
+                        () -> layout.all().stream()
+                                .mapToLong(id -> shards.limit(id).maxBytes())
+                                .max()
+                                .orElseThrow());
+        node.telemetry()
+                .gauge(
+                        "muster_shards_led",
+                        () -> runners.keySet().stream().filter(node::isLeader).count());
         node.listen(event -> {
             ShardRunner runner = runners.get(event.group());
             if (runner != null) {
@@ -183,24 +187,28 @@ public final class ShardModule implements ServiceModule, ProblemSource, Evictabl
     public void findProblems(Findings findings) {
         Shards shards = started().shards();
         for (ShardId id : layout.all()) {
-            findings.addIfHeld("size of " + id.name(), () -> Optional.of(id)
-                    .filter(shards::holds)
-                    .map(shards.usages()::peek)
-                    .map(usage -> {
-                        long percent = 100 * usage.occupied() / usage.limit();
-                        String detail = percent + " % of " + usage.limit() + " bytes; failures take " + usage.failures()
-                                + " bytes, and receipts " + usage.receipts();
-                        // A limit that the heap has lowered is the heap's problem.
-                        return percent < ShardRunner.NEARLY_FULL_PERCENT
-                                        || usage.limit() < shards.limit(id).ceiling()
-                                ? List.of()
-                                : List.of(ProblemKind.BUDGET_FILLING.inCluster(
-                                        id.name(),
-                                        ServiceCodes.SHARD_NEARLY_FULL + " over " + ShardRunner.NEARLY_FULL_PERCENT
-                                                + " % of muster.shard.max-bytes cannot be evicted",
-                                        1,
-                                        detail));
-                    }));
+            findings.addIfHeld(
+                    "size of " + id.name(),
+                    () -> Optional.of(id)
+                            .filter(shards::holds)
+                            .map(shards.usages()::peek)
+                            .map(usage -> {
+                                long percent = 100 * usage.occupied() / usage.limit();
+                                String detail = percent + " % of " + usage.limit() + " bytes; failures take "
+                                        + usage.failures() + " bytes, and receipts " + usage.receipts();
+                                // A limit that the heap has lowered is the heap's problem.
+                                return percent < ShardRunner.NEARLY_FULL_PERCENT
+                                                || usage.limit()
+                                                        < shards.limit(id).ceiling()
+                                        ? List.of()
+                                        : List.of(ProblemKind.BUDGET_FILLING.inCluster(
+                                                id.name(),
+                                                ServiceCodes.SHARD_NEARLY_FULL + " over "
+                                                        + ShardRunner.NEARLY_FULL_PERCENT
+                                                        + " % of muster.shard.max-bytes cannot be evicted",
+                                                1,
+                                                detail));
+                            }));
         }
     }
 

@@ -159,32 +159,30 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     public ShardReply apply(ShardCommand command, ApplyContext entry) {
         long now = entry.time().toEpochMilli();
         noticeRecovery(entry);
-        ShardReply reply =
-                switch (command) {
-                    case ShardCommand.Run run ->
-                        run.token() != 0 && run.token() != token.value()
-                                ? new ShardReply.Stale()
-                                : new ShardReply.Answered(mounted(run.part()).apply(run.body(), run.context(), entry));
-                    case ShardCommand.Begin begin -> begin(begin, entry);
-                    case ShardCommand.Upgrade upgrade -> done(() -> upgrade(upgrade));
-                    case ShardCommand.Tick _ -> done(() -> parts.values().forEach(part -> part.tick(entry)));
-                    case ShardCommand.SetClock set -> done(() -> setClock(set.reading(), entry));
-                    case ShardCommand.Attempt attempt -> attempt(attempt);
-                    case ShardCommand.Withdraw withdraw -> done(() -> withdraw(withdraw.token()));
-                    case ShardCommand.Relay relay ->
-                        outbox.receive(relay, now, letter -> run(letter.part(), letter.body(), entry));
-                    case ShardCommand.RelayPiece piece ->
-                        outbox.receive(piece, now, letter -> run(letter.part(), letter.body(), entry));
-                    case ShardCommand.SetKeyWindow window -> done(() -> keyWindow.set(window.millis()));
-                    case ShardCommand.SetLimit limit -> done(() -> maxBytes.set(limit.maxBytes()));
-                    case ShardCommand.Evict evict -> done(() -> evict(evict, now));
-                    case ShardCommand.ReleaseKeys release ->
-                        done(() -> entry.publish(new ReleasedKeys(release.keys())));
-                    case ShardCommand.Relayed relayed -> done(() -> outbox.remove(relayed.target(), relayed.last()));
-                    case ShardCommand.Hold hold -> done(() -> outbox.hold(hold.id(), now, hold.millis()));
-                    case ShardCommand.Release release ->
-                        outbox.release(release.id()) ? new ShardReply.Done(0) : new ShardReply.Stale();
-                };
+        ShardReply reply = switch (command) {
+            case ShardCommand.Run run ->
+                run.token() != 0 && run.token() != token.value()
+                        ? new ShardReply.Stale()
+                        : new ShardReply.Answered(mounted(run.part()).apply(run.body(), run.context(), entry));
+            case ShardCommand.Begin begin -> begin(begin, entry);
+            case ShardCommand.Upgrade upgrade -> done(() -> upgrade(upgrade));
+            case ShardCommand.Tick _ -> done(() -> parts.values().forEach(part -> part.tick(entry)));
+            case ShardCommand.SetClock set -> done(() -> setClock(set.reading(), entry));
+            case ShardCommand.Attempt attempt -> attempt(attempt);
+            case ShardCommand.Withdraw withdraw -> done(() -> withdraw(withdraw.token()));
+            case ShardCommand.Relay relay ->
+                outbox.receive(relay, now, letter -> run(letter.part(), letter.body(), entry));
+            case ShardCommand.RelayPiece piece ->
+                outbox.receive(piece, now, letter -> run(letter.part(), letter.body(), entry));
+            case ShardCommand.SetKeyWindow window -> done(() -> keyWindow.set(window.millis()));
+            case ShardCommand.SetLimit limit -> done(() -> maxBytes.set(limit.maxBytes()));
+            case ShardCommand.Evict evict -> done(() -> evict(evict, now));
+            case ShardCommand.ReleaseKeys release -> done(() -> entry.publish(new ReleasedKeys(release.keys())));
+            case ShardCommand.Relayed relayed -> done(() -> outbox.remove(relayed.target(), relayed.last()));
+            case ShardCommand.Hold hold -> done(() -> outbox.hold(hold.id(), now, hold.millis()));
+            case ShardCommand.Release release ->
+                outbox.release(release.id()) ? new ShardReply.Done(0) : new ShardReply.Stale();
+        };
         // Check again, because this entry may have raised the shard to the level that handles recoveries.
         noticeRecovery(entry);
         if (currentLevel() >= Levels.EVICTION) {

@@ -102,7 +102,9 @@ final class Shards {
     private ShardCommand upgrade() {
         // The next leader logs its own setting. Until then, a client's must not evict results.
         return new ShardCommand.Upgrade(
-                Levels.FLOOR, client || keepsResults(), Bytes.of(NodeInternals.of(node).newSecret()));
+                Levels.FLOOR,
+                client || keepsResults(),
+                Bytes.of(NodeInternals.of(node).newSecret()));
     }
 
     /** Raises a shard that this node leads to the newest command level, once all members support it. */
@@ -318,8 +320,10 @@ final class Shards {
         long deadline = Waits.deadline(host, limit);
         Wakeup wakeup = new Wakeup(host);
         Map<ShardState.ForCallers, List<Wakeup>> callers = replica(id).callers();
-        callers.merge(key, List.of(wakeup), (one, other) -> Stream.concat(one.stream(), other.stream())
-                .toList());
+        callers.merge(
+                key,
+                List.of(wakeup),
+                (one, other) -> Stream.concat(one.stream(), other.stream()).toList());
         try {
             while (true) {
                 T found = unlessBusy(id, query);

@@ -102,15 +102,13 @@ final class ChannelProducer<T> implements TopicProducer<T> {
     }
 
     private ServiceException notSent(Result result, Duration timeout) {
-        String why =
-                switch (result) {
-                    case OFFLINE ->
-                        "fewer than " + options.minConsumers() + " consumers have connected within " + timeout
-                                + "; channels() shows the refused ones";
-                    case FULL ->
-                        "the buffer of a consumer has stayed full for " + timeout + "; try again, or lower maxLag";
-                    default -> "the producer is closed; open another";
-                };
+        String why = switch (result) {
+            case OFFLINE ->
+                "fewer than " + options.minConsumers() + " consumers have connected within " + timeout
+                        + "; channels() shows the refused ones";
+            case FULL -> "the buffer of a consumer has stayed full for " + timeout + "; try again, or lower maxLag";
+            default -> "the producer is closed; open another";
+        };
         return new ServiceException(
                 ServiceCodes.NOTHING_SENT,
                 result == Result.CLOSED ? ServiceException.Reason.CLOSED : ServiceException.Reason.UNAVAILABLE,
@@ -236,16 +234,16 @@ final class ChannelProducer<T> implements TopicProducer<T> {
 
     private boolean allows(Member member) {
         return consumers.selects(member)
-                && options.claims().entrySet().stream().allMatch(claim -> hub.node()
-                        .claims(member.id())
-                        .getOrDefault(claim.getKey(), List.of())
-                        .containsAll(claim.getValue()));
+                && options.claims().entrySet().stream()
+                        .allMatch(claim -> hub.node()
+                                .claims(member.id())
+                                .getOrDefault(claim.getKey(), List.of())
+                                .containsAll(claim.getValue()));
     }
 
     /** Keeps one link for each current member, and processes the responses that have arrived. */
     private void follow(Set<String> members, long now) {
-        members.forEach(
-                id -> links.computeIfAbsent(id, _ -> new ProducerLink(hub.node(), id, options, givenUp::add)));
+        members.forEach(id -> links.computeIfAbsent(id, _ -> new ProducerLink(hub.node(), id, options, givenUp::add)));
         links.forEach((id, link) -> {
             link.receive(now);
             if (!members.contains(id)) {

@@ -131,9 +131,10 @@ final class TopicSpace {
     }
 
     private @Nullable OverloadedException foreseenRefusal(Need need) {
-        String exceeded = AcceptedWork.consumes(need.topic()) || lacking.peek(need).isEmpty()
-                ? null
-                : lacking.read(Consistency.LINEARIZABLE, need);
+        String exceeded =
+                AcceptedWork.consumes(need.topic()) || lacking.peek(need).isEmpty()
+                        ? null
+                        : lacking.read(Consistency.LINEARIZABLE, need);
         return exceeded == null ? refusal(need) : new OverloadedException(exceeded, Driver.IDLE, null);
     }
 

@@ -141,8 +141,9 @@ final class TopicTables {
 
     /** Returns the number of consumers of each topic that has one. */
     Map<String, Integer> consumerCounts() {
-        return consumers.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
-                .size()));
+        return consumers.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().size()));
     }
 
     /** Returns the size of the messages that nobody waits for: the handled ones, or all of an unread TRIM topic. */

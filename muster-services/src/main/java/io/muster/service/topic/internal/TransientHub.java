@@ -99,8 +99,9 @@ final class TransientHub {
         CountLimits limits = NodeInternals.of(node).limits();
         limits.watch(SUBSCRIBERS, subscribers::size);
         limits.watch(PRODUCERS, producers::size);
-        limits.watchEach(OF_TOPIC, () -> subscribers.stream()
-                .collect(Collectors.toMap(TransientSubscriber::topic, _ -> 1, Integer::sum)));
+        limits.watchEach(
+                OF_TOPIC,
+                () -> subscribers.stream().collect(Collectors.toMap(TransientSubscriber::topic, _ -> 1, Integer::sum)));
         // These request handlers are never removed; they end with the node.
         DELIVER.serve(node.requests(), batch -> {
             batch.messages.forEach(message -> deliver(batch.from, message));

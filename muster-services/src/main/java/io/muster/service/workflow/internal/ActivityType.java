@@ -212,8 +212,8 @@ public final class ActivityType implements RecordedArguments.Callee {
         ScopedValue.CallableOp<@Nullable Object, Exception> inContexts =
                 () -> environment.catalog().contexts().<@Nullable Object>run(environment.context(), code);
         Object value = CurrentActivity.of(context)
-                .<@Nullable Object, Exception>call(
-                        () -> AcceptedWork.run(null, () -> environment.overload().cover(inContexts)));
+                .<@Nullable Object, Exception>call(() ->
+                        AcceptedWork.run(null, () -> environment.overload().cover(inContexts)));
         try {
             return Payloads.encode(resultLabel, () -> result.encodeStored(value));
         } catch (ServiceException e) {

@@ -71,9 +71,11 @@ class ProblemMonitorTest {
 
     @Test
     void causesBeyondTheLimitAreAddedUp() {
-        List<String> all = summaries(findings -> findings.add("shard", () -> LongStream.rangeClosed(1, 25)
-                .mapToObj(count -> ProblemKind.FAILED_WORK.inCluster("order", "cause " + count, count, ""))
-                .toList()));
+        List<String> all = summaries(findings -> findings.add(
+                "shard",
+                () -> LongStream.rangeClosed(1, 25)
+                        .mapToObj(count -> ProblemKind.FAILED_WORK.inCluster("order", "cause " + count, count, ""))
+                        .toList()));
         assertEquals(21, all.size());
         assertEquals("Failed work (order): 25 x cause 25", all.getFirst());
         assertEquals("Failed work: 15 x not examined", all.getLast());

@@ -109,8 +109,10 @@ class MariaDbStepsTest extends JdbcStepsTest {
             book(frozen);
             SqlSteps.Result first = steps.run(step(2, "a"), JdbcStepsTest::book);
             assertTrue(first.toString().contains("an earlier leader holds"), first::toString);
-            Await.until("the step commits", LONG, () -> steps.run(step(2, "a"), JdbcStepsTest::book)
-                    .equals(new SqlSteps.Committed(ONE)));
+            Await.until(
+                    "the step commits",
+                    LONG,
+                    () -> steps.run(step(2, "a"), JdbcStepsTest::book).equals(new SqlSteps.Committed(ONE)));
             assertThrows(SQLException.class, frozen::commit);
         }
         assertEquals(1, rows("ledger"));

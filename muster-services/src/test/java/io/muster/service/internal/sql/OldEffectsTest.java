@@ -40,8 +40,7 @@ class OldEffectsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"674c547d", "4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
-"34d9aed3"})
+    @ValueSource(strings = {"674c547d", "4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d", "34d9aed3"})
     void committedStepsKeepTheirOutcomesAndTheFenceHolds(String release) throws IOException, SQLException {
         try (Connection connection = database.getConnection()) {
             ReleasedTables.load(connection, release, "effects");
@@ -55,8 +54,7 @@ class OldEffectsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d",
-"34d9aed3"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e", "465c704d", "34d9aed3"})
     void aStepKeepsItsOwnerApartFromItsOutcome(String release) throws IOException, SQLException {
         List<StepOwner> owners = new ArrayList<>();
         try (Connection connection = database.getConnection();

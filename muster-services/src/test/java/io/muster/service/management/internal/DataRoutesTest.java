@@ -234,9 +234,14 @@ class DataRoutesTest {
                 .start()) {
             sim.runFor(Duration.ofSeconds(60));
             IntStream.range(0, 25).forEach(i -> wallets.get("n1").get("w" + i).keep("4".repeat(100_000)));
-            assertTrue(nodes.values().stream().map(Services::node).anyMatch(node -> !node.group(
-                            nodes.get("n1").handlers().keySet().iterator().next())
-                    .isLocal()));
+            assertTrue(nodes.values().stream()
+                    .map(Services::node)
+                    .anyMatch(node -> !node.group(nodes.get("n1")
+                                    .handlers()
+                                    .keySet()
+                                    .iterator()
+                                    .next())
+                            .isLocal()));
             for (Services services : nodes.values()) {
                 AdminCalls admin = new AdminCalls(new ManagementApi(services));
                 List<String> lines = entries(admin.post("export", ""));

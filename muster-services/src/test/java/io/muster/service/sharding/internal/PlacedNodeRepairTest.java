@@ -38,9 +38,9 @@ class PlacedNodeRepairTest {
 
         // The node needs a peer to consider a repair. This one never answers.
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
-            StorageException refusal =
-                    assertThrows(StorageException.class, () -> withPeer(node(directory, true), silent)
-                            .close());
+            StorageException refusal = assertThrows(
+                    StorageException.class,
+                    () -> withPeer(node(directory, true), silent).close());
             assertEquals(StorageException.Reason.CORRUPT, refusal.reason());
 
             try (MusterNode waiting = withPeer(node(directory, false), silent)) {

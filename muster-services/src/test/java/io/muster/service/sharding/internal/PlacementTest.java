@@ -113,11 +113,13 @@ class PlacementTest {
             assertEquals(6, delayed.size());
             assertTrue(entities.drop(delayed.getFirst().messageId()));
 
-            assertThrows(DeadLetterException.class, () -> cluster.ledgers(remote)
-                    .ref("d")
-                    .timeout(TIMEOUT)
-                    .client()
-                    .fail("x"));
+            assertThrows(
+                    DeadLetterException.class,
+                    () -> cluster.ledgers(remote)
+                            .ref("d")
+                            .timeout(TIMEOUT)
+                            .client()
+                            .fail("x"));
             assertEquals(1, cluster.ledgers(remote).deadLetters("d").size());
 
             String to = cluster.status().shards().getFirst().replicas().getLast();
@@ -213,10 +215,12 @@ class PlacementTest {
                             .problem()
                             .orElseThrow()
                             .startsWith("MUSTER-0931 no shard moves while the members [n5]"));
-                    assertRefused("MUSTER-0931", () -> cluster.sim
-                            .node("n1")
-                            .administration()
-                            .place(SHARD, Set.of("n1", "n2", "n3"), LIMIT));
+                    assertRefused(
+                            "MUSTER-0931",
+                            () -> cluster.sim
+                                    .node("n1")
+                                    .administration()
+                                    .place(SHARD, Set.of("n1", "n2", "n3"), LIMIT));
                 }
                 cluster.keys.put(id, Map.of("muster.placement.enabled", "true"));
                 cluster.sim.restart(id);

@@ -34,9 +34,12 @@ class ScalingFaultsTest {
     }
 
     private static void awaitVoters(PlacedCluster cluster) {
-        cluster.sim.runUntil("the running nodes as voters", LIMIT, () -> cluster.running().stream()
-                .map(id -> cluster.sim.node(id).glance(MusterNode.DEFAULT_GROUP))
-                .allMatch(group -> group.ready() && voters(group).equals(cluster.running())));
+        cluster.sim.runUntil(
+                "the running nodes as voters",
+                LIMIT,
+                () -> cluster.running().stream()
+                        .map(id -> cluster.sim.node(id).glance(MusterNode.DEFAULT_GROUP))
+                        .allMatch(group -> group.ready() && voters(group).equals(cluster.running())));
     }
 
     private static List<String> voters(ClusterStatus group) {
@@ -84,9 +87,11 @@ class ScalingFaultsTest {
             moveTheShardToTheTemporaryMembers(cluster);
             cluster.ledgers("n1").get("a").add("kept");
             cluster.sim.partition("n4");
-            cluster.sim.runUntil("the removal of n4", LIMIT, () -> !voters(
-                            cluster.sim.node("n1").glance(MusterNode.DEFAULT_GROUP))
-                    .contains("n4"));
+            cluster.sim.runUntil(
+                    "the removal of n4",
+                    LIMIT,
+                    () -> !voters(cluster.sim.node("n1").glance(MusterNode.DEFAULT_GROUP))
+                            .contains("n4"));
             // The shard now has a majority only with the removed member.
             cluster.sim.crash("n5");
             cluster.sim.runFor(Duration.ofSeconds(10));

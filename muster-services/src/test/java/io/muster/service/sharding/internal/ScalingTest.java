@@ -55,9 +55,12 @@ class ScalingTest {
         Predicate<ClusterStatus> complete = group -> group.ready()
                 && group.members().stream().allMatch(Member::voter)
                 && (members(group).equals(ids) || isPlaced(cluster, group));
-        cluster.sim.runUntil("the voters " + ids, LIMIT, () -> ids.stream()
-                .flatMap(id -> groups(cluster.sim.node(id)).stream())
-                .allMatch(complete));
+        cluster.sim.runUntil(
+                "the voters " + ids,
+                LIMIT,
+                () -> ids.stream()
+                        .flatMap(id -> groups(cluster.sim.node(id)).stream())
+                        .allMatch(complete));
     }
 
     private static boolean isPlaced(PlacedCluster cluster, ClusterStatus group) {
@@ -69,9 +72,12 @@ class ScalingTest {
         ids.forEach(cluster.sim::restart);
         awaitVoters(cluster, cluster.running());
         // A node is ready once it reaches the leaders, which can be before a follower has connected to it.
-        cluster.sim.runUntil("contact between all nodes", Duration.ofSeconds(5), () -> cluster.running().stream()
-                .flatMap(id -> cluster.sim.node(id).glance(MAIN).members().stream())
-                .noneMatch(member -> member.state() == Member.State.UNREACHABLE));
+        cluster.sim.runUntil(
+                "contact between all nodes",
+                Duration.ofSeconds(5),
+                () -> cluster.running().stream()
+                        .flatMap(id -> cluster.sim.node(id).glance(MAIN).members().stream())
+                        .noneMatch(member -> member.state() == Member.State.UNREACHABLE));
     }
 
     private static void signal(PlacedCluster cluster, List<String> ids) {

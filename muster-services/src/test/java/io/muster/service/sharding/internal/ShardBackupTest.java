@@ -96,9 +96,10 @@ class ShardBackupTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Services source = start("source")) {
             Entities<Player> players = register(source, true);
-            IntStream.range(0, COINS).forEach(coin -> players.ref(Integer.toString(coin % PLAYERS))
-                    .timeout(TIMEOUT)
-                    .tell(player -> player.take(coin)));
+            IntStream.range(0, COINS)
+                    .forEach(coin -> players.ref(Integer.toString(coin % PLAYERS))
+                            .timeout(TIMEOUT)
+                            .tell(player -> player.take(coin)));
             assertEquals(source.sharding().backup(out, TIMEOUT).bytes(), out.size());
         }
         DataDirectory.at(directory.resolve("restored")).restore(new ByteArrayInputStream(out.toByteArray()));

@@ -108,9 +108,7 @@ class BacklogRelayTest {
             EventPosition stored = new EventPosition(Long.MAX_VALUE / 2, 15, 0, 0);
             BacklogHandler retired = new BacklogHandler(new Publisher(), List.of());
             retired.backlog()
-                    .add(
-                            new Backlog.Target("events", type.name(), null),
-                            new Event(stored, type.encode("retired")));
+                    .add(new Backlog.Target("events", type.name(), null), new Event(stored, type.encode("retired")));
             topics.relay(MusterNode.DEFAULT_GROUP, retired);
             Await.until("an empty outbox", WAIT, () -> retired.backlog().bytes() == 0);
 

@@ -69,8 +69,7 @@ class ChangeStreamBackupTest {
 
     private BacklogHandler source() {
         return new BacklogHandler(
-                new SlowHandler(),
-                List.of(new ChangeFeed("events", String.class, MessageType.of(String.class))));
+                new SlowHandler(), List.of(new ChangeFeed("events", String.class, MessageType.of(String.class))));
     }
 
     private static Services start(String data, BacklogHandler source) {

@@ -216,8 +216,10 @@ class DurableTopicTest {
 
             assertEquals(
                     "MUSTER-0945",
-                    assertThrows(ServiceException.class, () -> topics.durable("numbers", String.class)
-                                    .publish("x"))
+                    assertThrows(
+                                    ServiceException.class,
+                                    () -> topics.durable("numbers", String.class)
+                                            .publish("x"))
                             .code());
             assertEquals(
                     "MUSTER-0946",

@@ -33,8 +33,7 @@ class TopicStateTest {
 
     private void relay(long... indexes) {
         List<Event> events = LongStream.of(indexes)
-                .mapToObj(index ->
-                        new Event(new EventPosition(1, index, 0, 0), Bytes.of(new byte[] {(byte) index})))
+                .mapToObj(index -> new Event(new EventPosition(1, index, 0, 0), Bytes.of(new byte[] {(byte) index})))
                 .toList();
         apply(new TopicCommand.Relay(TOPIC, TYPE, "default", events, ROOM));
     }

@@ -54,9 +54,10 @@ public record FullDisk(List<SmallDisk> disks) implements Nemesis {
         try {
             Duration _ = scene.progress().takeGap();
             // Its log still has one or two preallocated segments.
-            Await.until("node " + victim.id() + " has transferred leadership", TIMEOUT, () -> victim.firstLine(
-                            "LeadershipTransferred[", before)
-                    .isPresent());
+            Await.until(
+                    "node " + victim.id() + " has transferred leadership",
+                    TIMEOUT,
+                    () -> victim.firstLine("LeadershipTransferred[", before).isPresent());
             NodeProcess next = scene.cluster().leader(scene.cluster().others(victim));
             scene.progress().await(Target.WRITES);
             gap = scene.progress().takeGap();

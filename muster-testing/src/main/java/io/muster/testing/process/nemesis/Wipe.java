@@ -55,8 +55,11 @@ public record Wipe(String node) implements Nemesis {
      */
     private void awaitRole(Map<NodeProcess, Long> since, String role, Duration timeout) {
         String told = "node=" + node + ", role=" + role + "]";
-        Await.until("a node logs: " + told, timeout, () -> since.entrySet().stream()
-                .anyMatch(other ->
-                        other.getKey().firstLine(told, other.getValue()).isPresent()));
+        Await.until(
+                "a node logs: " + told,
+                timeout,
+                () -> since.entrySet().stream()
+                        .anyMatch(other ->
+                                other.getKey().firstLine(told, other.getValue()).isPresent()));
     }
 }

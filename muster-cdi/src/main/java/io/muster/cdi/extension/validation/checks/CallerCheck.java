@@ -203,8 +203,10 @@ final class CallerCheck {
         } catch (IOException | RuntimeException | LinkageError e) {
             // The calls that were found so far are checked.
         }
-        flow.trace().calls.forEach(call -> new CallerRoleCheck(type, constructor, type.getSimpleName(), problems)
-                .inCaller(flow, call));
+        flow.trace()
+                .calls
+                .forEach(call ->
+                        new CallerRoleCheck(type, constructor, type.getSimpleName(), problems).inCaller(flow, call));
     }
 
     /** Warns of a write that can tell its change only through an argument, if no caller of it could be checked. */

@@ -428,9 +428,11 @@ public final class Containment {
                                 && objects.beans.stream().anyMatch(step.type()::isAssignableFrom));
         return intercepted
                 || readsCopy
-                || container.getBeans(bean, Any.Literal.INSTANCE).stream().anyMatch(each -> !container
-                        .resolveDecorators(each.getTypes(), each.getQualifiers().toArray(Annotation[]::new))
-                        .isEmpty());
+                || container.getBeans(bean, Any.Literal.INSTANCE).stream()
+                        .anyMatch(each -> !container
+                                .resolveDecorators(
+                                        each.getTypes(), each.getQualifiers().toArray(Annotation[]::new))
+                                .isEmpty());
     }
 
     private static String name(Class<?> type) {

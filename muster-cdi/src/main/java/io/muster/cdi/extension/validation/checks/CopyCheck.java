@@ -238,8 +238,9 @@ record CopyCheck(
                 trace.uses.stream().filter(use -> use.site().equals(site)).toList();
         return uses.isEmpty()
                 || (answers
-                        && uses.stream().anyMatch(use -> heap.reachable(use.value(), slot -> !slot.equals(Heap.PARTS))
-                                .contains(object)));
+                        && uses.stream()
+                                .anyMatch(use -> heap.reachable(use.value(), slot -> !slot.equals(Heap.PARTS))
+                                        .contains(object)));
     }
 
     private boolean isReadBefore(Call call, HeapObject object, String slot) {

@@ -263,17 +263,20 @@ record EntranceCheck(
                 .filter(change -> flow.heap().isKept(change.target()))
                 .forEach(change -> changes.putIfAbsent(change.site(), "the state"));
         changes.keySet().removeIf(change -> change.chain().reviewed());
-        changes.values().removeIf(id -> flow.local()
-                .stateField(id)
-                .filter(flow.application().files()::isReviewed)
-                .isPresent());
+        changes.values()
+                .removeIf(id -> flow.local()
+                        .stateField(id)
+                        .filter(flow.application().files()::isReviewed)
+                        .isPresent());
         boolean isCertain = handover.later()
                 && changes.entrySet().stream().anyMatch(change -> isUnrouted(task, change.getKey(), change.getValue()));
         if (isCertain && handover.remedy().equals(TIMER)) {
             task.trace().beanCalls.stream()
                     .filter(call -> call.bean() == flow.application().bean())
-                    .filter(call -> changes.keySet().stream().anyMatch(change -> change.chain()
-                            .contains(call.callee().type(), call.callee().method())))
+                    .filter(call -> changes.keySet().stream()
+                            .anyMatch(change -> change.chain()
+                                    .contains(
+                                            call.callee().type(), call.callee().method())))
                     .findFirst()
                     .ifPresent(call -> tasks.add(call.method()));
         }

@@ -53,8 +53,10 @@ record IdentityCheck(DataFlow flow, String where, Severity certain, Problems pro
                     side -> is(side, HeapObject.State.class) || is(side, HeapObject.Literal.class))) {
                 report(comparison, type, true, "The argument is a copy, so it is never the same object");
             } else if (value
-                    && either(comparison, side -> is(side, HeapObject.State.class), side -> !side.objects()
-                            .isEmpty())) {
+                    && either(
+                            comparison,
+                            side -> is(side, HeapObject.State.class),
+                            side -> !side.objects().isEmpty())) {
                 report(comparison, type, true, "A snapshot does not keep the identity of such a value");
             } else if (type.isRecord()
                     && is(comparison.left().or(comparison.right()), HeapObject.State.class)

@@ -213,10 +213,11 @@ record KeyedBlockCheck(
         Predicate<ClassFile.Use> changes = needsKey.or(use -> use.owner().startsWith("io/muster/service/")
                 && CallTable.changesService(use, flow.application().bean())
                 && !MAY_NEED_NO_KEY.matcher(use.owner() + "." + use.method()).matches());
-        flow.sites().using(changes).forEach(site -> Optional.ofNullable(
-                        flow.sites().use(site))
-                .filter(changes)
-                .ifPresent(use -> writes.add(new Write(site, name(use), needsKey.test(use)))));
+        flow.sites()
+                .using(changes)
+                .forEach(site -> Optional.ofNullable(flow.sites().use(site))
+                        .filter(changes)
+                        .ifPresent(use -> writes.add(new Write(site, name(use), needsKey.test(use)))));
         flow.trace()
                 .serviceChanges()
                 .filter(change -> !change.operation().endsWith(".computeIfAbsent"))

@@ -66,11 +66,12 @@ final class ReadThenWriteCheck {
         boolean locks = !writes.isEmpty()
                 && (sites.chains().stream().map(CallChain::executable).anyMatch(ReadThenWriteCheck::isSerial)
                         || sites.matching(ENTERS).findAny().isPresent());
-        return writes.stream().anyMatch(write -> calls.stream()
-                .anyMatch(read -> ((locks && isLockedHere(sites, read, write))
-                                || (types.maySave(read.effect(), write.effect())
-                                        && sites.precedes(read.site(), write.site())))
-                        && !isHeld(sites, ACQUIRES, CLOSES, read, write)));
+        return writes.stream()
+                .anyMatch(write -> calls.stream()
+                        .anyMatch(read -> ((locks && isLockedHere(sites, read, write))
+                                        || (types.maySave(read.effect(), write.effect())
+                                                && sites.precedes(read.site(), write.site())))
+                                && !isHeld(sites, ACQUIRES, CLOSES, read, write)));
     }
 
     /** Checks an analyzed method with all its callees, and returns whether it has a finding. */
@@ -184,14 +185,15 @@ final class ReadThenWriteCheck {
     private static boolean isHeld(
             Sites sites, Predicate<Instruction> takes, Predicate<Instruction> releases, Call read, Call write) {
         List<Site> taken = sites.matching(takes).toList();
-        return taken.stream().filter(lock -> sites.precedes(lock, read.site())).anyMatch(lock -> sites.matching(
-                        releases)
-                .filter(end -> sites.precedes(lock, end) && sites.precedes(end, write.site()))
-                // A release in an exception handler ends the method.
-                .filter(end -> sites.precedes(new Site(end.chain(), 0), end))
-                // A release belongs to the lock that was taken last.
-                .allMatch(end ->
-                        taken.stream().anyMatch(inner -> sites.precedes(lock, inner) && sites.precedes(inner, end))));
+        return taken.stream()
+                .filter(lock -> sites.precedes(lock, read.site()))
+                .anyMatch(lock -> sites.matching(releases)
+                        .filter(end -> sites.precedes(lock, end) && sites.precedes(end, write.site()))
+                        // A release in an exception handler ends the method.
+                        .filter(end -> sites.precedes(new Site(end.chain(), 0), end))
+                        // A release belongs to the lock that was taken last.
+                        .allMatch(end -> taken.stream()
+                                .anyMatch(inner -> sites.precedes(lock, inner) && sites.precedes(inner, end))));
     }
 
     private static Predicate<Instruction> calls(String methods) {

@@ -60,10 +60,11 @@ final class SavedTypes {
     }
 
     private static boolean overlap(Set<Object> first, Set<Object> second) {
-        return first.stream().anyMatch(one -> second.stream()
-                .anyMatch(other -> (one instanceof Class<?> a && other instanceof Class<?> b)
-                        ? (a.isAssignableFrom(b) || b.isAssignableFrom(a))
-                        : one.equals(other)));
+        return first.stream()
+                .anyMatch(one -> second.stream()
+                        .anyMatch(other -> (one instanceof Class<?> a && other instanceof Class<?> b)
+                                ? (a.isAssignableFrom(b) || b.isAssignableFrom(a))
+                                : one.equals(other)));
     }
 
     private Types types(Effect effect) {
@@ -85,8 +86,9 @@ final class SavedTypes {
 
     private static void addParts(Effect effect, Object type, Set<Object> parts) {
         if (parts.add(type) && type instanceof Class<?> holder) {
-            LocalFields.fields(holder).forEach(field -> data(effect, field.getGenericType())
-                    .forEach(part -> addParts(effect, part, parts)));
+            LocalFields.fields(holder)
+                    .forEach(field ->
+                            data(effect, field.getGenericType()).forEach(part -> addParts(effect, part, parts)));
         }
     }
 

@@ -106,8 +106,9 @@ public final class ScheduleMemoryCheck {
         String owner = field.getDeclaringClass().getName();
         List<Class<?>> users = Stream.concat(
                         all.stream().filter(field.getDeclaringClass()::isAssignableFrom),
-                        all.stream().filter(bean -> ClassFile.find(bean).stream()
-                                .anyMatch(file -> file.references().contains(owner))))
+                        all.stream()
+                                .filter(bean -> ClassFile.find(bean).stream()
+                                        .anyMatch(file -> file.references().contains(owner))))
                 .distinct()
                 .filter(bean -> !Callers.isTest(bean))
                 .toList();

@@ -112,8 +112,9 @@ final class Sharing {
     }
 
     private boolean changesSent(Group group) {
-        return group.sends().stream().anyMatch(send -> group.changes().stream()
-                .anyMatch(change -> flow.sites().precedes(send, change)));
+        return group.sends().stream()
+                .anyMatch(send ->
+                        group.changes().stream().anyMatch(change -> flow.sites().precedes(send, change)));
     }
 
     private void addReplicated(Trace.Call call) {

@@ -79,9 +79,10 @@ record StoredBeanCheck(DataFlow flow, String where, Severity certain, Problems p
                 && flow.trace().stores.stream()
                         .noneMatch(other -> other.slot().equals(store.slot())
                                 && other.value().objects().isEmpty())
-                && flow.trace().changedState.stream().allMatch(id -> flow.local()
-                        .stateField(id)
-                        .filter(FieldModel::isEncoded)
-                        .isPresent());
+                && flow.trace().changedState.stream()
+                        .allMatch(id -> flow.local()
+                                .stateField(id)
+                                .filter(FieldModel::isEncoded)
+                                .isPresent());
     }
 }

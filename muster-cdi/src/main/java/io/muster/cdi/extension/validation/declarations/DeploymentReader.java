@@ -303,16 +303,19 @@ public final class DeploymentReader {
     /** Reports a library's class that can hold any object, because no check sees what the library puts there. */
     private void checkHolders(ReplicatedBean<?> bean) {
         String root = Classes.rootPackage(bean.javaClass().getPackageName());
-        bean.state().fields().forEach(field -> field.holdersOfAnyObject().stream()
-                .filter(type -> !Classes.sameApplication(type, bean.javaClass())
-                        && !Classes.rootPackage(type.getPackageName()).equals(root))
-                .findFirst()
-                .ifPresent(type -> problems.warning(
-                        DeploymentWarnings.VALUE_NOT_STORABLE,
-                        field.id(),
-                        "holds " + type.getName() + " of a library, which can contain objects that no snapshot can"
-                                + " store. Keep its text in a String, or use a JsonObject of JSON-P, a JsonNode of"
-                                + " Jackson, or a record")));
+        bean.state()
+                .fields()
+                .forEach(field -> field.holdersOfAnyObject().stream()
+                        .filter(type -> !Classes.sameApplication(type, bean.javaClass())
+                                && !Classes.rootPackage(type.getPackageName()).equals(root))
+                        .findFirst()
+                        .ifPresent(type -> problems.warning(
+                                DeploymentWarnings.VALUE_NOT_STORABLE,
+                                field.id(),
+                                "holds " + type.getName()
+                                        + " of a library, which can contain objects that no snapshot can"
+                                        + " store. Keep its text in a String, or use a JsonObject of JSON-P, a JsonNode of"
+                                        + " Jackson, or a record")));
     }
 
     private void checkEntities(ReplicatedBean<?> bean) {

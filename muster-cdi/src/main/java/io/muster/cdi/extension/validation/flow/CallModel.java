@@ -176,13 +176,12 @@ public final class CallModel {
         Value returned = Value.NONE;
         Value others = receiver.onlySources();
         for (HeapObject object : receiver.objects()) {
-            Class<?> type =
-                    switch (object) {
-                        case HeapObject.Bean instance -> instance.type();
-                        case HeapObject.Local created -> created.type();
-                        case HeapObject.Shared shared -> shared.type();
-                        default -> null;
-                    };
+            Class<?> type = switch (object) {
+                case HeapObject.Bean instance -> instance.type();
+                case HeapObject.Local created -> created.type();
+                case HeapObject.Shared shared -> shared.type();
+                default -> null;
+            };
             if (object instanceof HeapObject.Lambda lambda && lambda.method().equals(use.name())) {
                 returned = returned.or(apply(context, lambda, arguments.subList(1, arguments.size())));
             } else if (type != null && application.contains(type) && owner.isAssignableFrom(type)) {

@@ -185,9 +185,7 @@ public final class CallVerdicts {
             return Kind.SAFE;
         }
         // The services are interfaces. Their classes are options and other values.
-        return kind == Kind.SERVICE && !(owner.isInterface() && use.opcode() != Opcode.INVOKESTATIC)
-                ? Kind.SAFE
-                : kind;
+        return kind == Kind.SERVICE && !(owner.isInterface() && use.opcode() != Opcode.INVOKESTATIC) ? Kind.SAFE : kind;
     }
 
     /** Returns the input of a call whose class is absent. */

@@ -194,8 +194,8 @@ final class ImplicitInputs {
                         && flow.sites().around(made.site()).stream()
                                 .skip(Math.max(0, made.site().index()))
                                 .limit(1)
-                                .anyMatch(each ->
-                                        each.opcode() == Opcode.NEWARRAY || each.opcode() == Opcode.ANEWARRAY));
+                                .anyMatch(
+                                        each -> each.opcode() == Opcode.NEWARRAY || each.opcode() == Opcode.ANEWARRAY));
     }
 
     /** Returns whether the hash code of a type is, or contains, an identity hash. */

@@ -74,12 +74,11 @@ record KeyTracing(DataFlow flow) {
 
     private void run(Context context, Value tasks) throws IOException {
         for (HeapObject object : tasks.objects()) {
-            Class<?> type =
-                    switch (object) {
-                        case HeapObject.Local created -> created.type();
-                        case HeapObject.Shared shared -> shared.type();
-                        default -> null;
-                    };
+            Class<?> type = switch (object) {
+                case HeapObject.Local created -> created.type();
+                case HeapObject.Shared shared -> shared.type();
+                default -> null;
+            };
             for (Task task : TASKS) {
                 if (object instanceof HeapObject.Lambda lambda
                         ? lambda.method().equals(task.method)

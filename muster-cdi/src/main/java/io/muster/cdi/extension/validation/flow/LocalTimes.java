@@ -20,12 +20,11 @@ public final class LocalTimes {
             return;
         }
         for (HeapObject clock : call.arguments().getFirst().objects()) {
-            boolean inUtc =
-                    switch (clock) {
-                        case HeapObject.Shared shared -> ApplicationClasses.isReplayable(shared.type());
-                        case HeapObject.Held held -> held.field().isAnnotationPresent(Deterministic.class);
-                        default -> isResultOf(flow, clock, "io/muster/Replayable.clock");
-                    };
+            boolean inUtc = switch (clock) {
+                case HeapObject.Shared shared -> ApplicationClasses.isReplayable(shared.type());
+                case HeapObject.Held held -> held.field().isAnnotationPresent(Deterministic.class);
+                default -> isResultOf(flow, clock, "io/muster/Replayable.clock");
+            };
             if (inUtc) {
                 flow.trace().utcTimes.add(site);
             } else if (isResultOf(flow, clock, "java/time/ZoneId.systemDefault")) {

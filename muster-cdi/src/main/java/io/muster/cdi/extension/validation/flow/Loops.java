@@ -141,10 +141,7 @@ final class Loops {
             // A postfix or prefix increment of a field duplicates its value below the object.
             return use == null
                     ? each.opcode() == Opcode.DUP_X1 || each.opcode() == Opcode.DUP2_X1
-                    : use.isCall()
-                            && COUNTS.matcher(use.name()).matches()
-                            && next != Opcode.POP
-                            && next != Opcode.POP2;
+                    : use.isCall() && COUNTS.matcher(use.name()).matches() && next != Opcode.POP && next != Opcode.POP2;
         });
     }
 }

@@ -114,7 +114,8 @@ final class MethodInterpreter {
             // A comparison compiles to a branch between two constants, so a constant depends on its condition.
             case CONSTANT -> push(constant(instruction).dependingOn(condition), growth);
             case LOAD -> push(frame.get(instruction.operand()), growth);
-            case STORE -> frame.set(instruction.operand(), assigned(pop(-growth)).dependingOn(condition));
+            case STORE ->
+                frame.set(instruction.operand(), assigned(pop(-growth)).dependingOn(condition));
             case ARRAY_LOAD -> loadElement(opcode, 2 + growth);
             case ARRAY_STORE -> storeElement(-growth - 2);
             case OPERATOR, CONVERT -> operate(opcode, growth);
@@ -197,15 +198,13 @@ final class MethodInterpreter {
                 flow.trace().use(context().site(), returned, Trace.Purpose.RETURNED);
                 result = result.or(returned.dependingOn(conditions[index]));
             }
-            case NEWARRAY, ANEWARRAY ->
-                push(context().allocate().dependingOn(pop(1)), 1);
+            case NEWARRAY, ANEWARRAY -> push(context().allocate().dependingOn(pop(1)), 1);
             case MULTIANEWARRAY -> {
                 Value array = context().allocate();
                 flow.heap().store(array, Heap.ELEMENTS, array);
                 push(array.dependingOn(pop(operand)), 1);
             }
-            case INSTANCEOF ->
-                push(pop(1).onlySources().without(Kind.PERMUTED, Kind.UNORDERED, Kind.HASHED), 1);
+            case INSTANCEOF -> push(pop(1).onlySources().without(Kind.PERMUTED, Kind.UNORDERED, Kind.HASHED), 1);
             case ATHROW -> flow.thrown(context(), pop(1).dependingOn(conditions[index]));
             default -> throw new IOException("unsupported instruction " + instruction.opcode());
         }
@@ -220,11 +219,9 @@ final class MethodInterpreter {
     private void member(Instruction instruction, ClassFile.Use use) throws IOException {
         int width = Descriptor.slots(use.descriptor());
         switch (instruction.opcode()) {
-            case GETSTATIC ->
-                push(flow.fields().loadStatic(context(), use).as(use.descriptor()), width);
+            case GETSTATIC -> push(flow.fields().loadStatic(context(), use).as(use.descriptor()), width);
             case PUTSTATIC -> flow.fields().storeStatic(context(), use, pop(width));
-            case GETFIELD ->
-                push(flow.fields().load(context(), use, pop(1)).as(use.descriptor()), width);
+            case GETFIELD -> push(flow.fields().load(context(), use, pop(1)).as(use.descriptor()), width);
             case PUTFIELD -> {
                 Value value = assigned(pop(width));
                 flow.fields().store(context(), use, pop(1), value);

@@ -3,7 +3,6 @@ package io.muster.cdi.extension.validation.flow;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
-import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import java.io.IOException;
 import java.lang.classfile.Opcode;

@@ -40,7 +40,8 @@ class CallTableTest {
         "java.util.concurrent.RecursiveTask, fork, true"
     })
     void knowsTheCallsThatStartThreadsAlsoOnSubtypes(Class<?> owner, String name, boolean starts) {
-        ClassFile.Use call = new ClassFile.Use(Opcode.INVOKEVIRTUAL, owner.getName().replace('.', '/'), name, "()V");
+        ClassFile.Use call =
+                new ClassFile.Use(Opcode.INVOKEVIRTUAL, owner.getName().replace('.', '/'), name, "()V");
         assertEquals(starts, CallTable.startsThread(owner, call));
     }
 }

@@ -138,8 +138,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         if (after != null) {
             byState.computeIfAbsent(after.state(), _ -> new TreeSet<>()).add(id);
             if (after.inInbox()) {
-                inboxes.computeIfAbsent(after.call().to(), _ -> new TreeMap<>())
-                        .put(after.position(), after);
+                inboxes.computeIfAbsent(after.call().to(), _ -> new TreeMap<>()).put(after.position(), after);
             }
         }
     }

@@ -111,8 +111,9 @@ public final class Replies {
     Expiring expiring(boolean brief) {
         long next = sweep.due(SWEEP).map(Instant::toEpochMilli).orElse(0L);
         return new Expiring(
-                brief ? rows.weight(tables.level()) - keyedBytes() : keyedBytes(), false, () -> rows.expiries(
-                                brief, tables.level())
+                brief ? rows.weight(tables.level()) - keyedBytes() : keyedBytes(),
+                false,
+                () -> rows.expiries(brief, tables.level())
                         .map(step -> new Expiring.Step(
                                 Math.max(next, Math.ceilDiv(step.time(), SWEEP_GRID) * SWEEP_GRID), step.bytes())));
     }

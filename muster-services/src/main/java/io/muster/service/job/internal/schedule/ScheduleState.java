@@ -87,8 +87,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         progress = tables.table("progress", String.class, Progress.class, (_, _) -> 0);
         timers = tables.timers("timers", String.class);
         revisions = tables.counter("revisions");
-        periods =
-                new SkippedPeriods(tables.table("skipped", String.class, SkippedPeriods.Row.class, (_, _) -> 200));
+        periods = new SkippedPeriods(tables.table("skipped", String.class, SkippedPeriods.Row.class, (_, _) -> 200));
         clock = tables.clock();
         definitions.index((name, before, after) -> {
             if (after != null && QuartzWeekdays.isAmbiguous(after.times().cron())) {
@@ -143,10 +142,11 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
                         : ScheduleCommand.Reply.OK;
             }
             case ScheduleCommand.Pause pause ->
-                change(pause.name(), context, row -> (row.paused() && !pause.paused()
-                                ? row.from(Math.max(now, row.cursor()))
-                                : row)
-                        .withPause(pause.paused()));
+                change(
+                        pause.name(),
+                        context,
+                        row -> (row.paused() && !pause.paused() ? row.from(Math.max(now, row.cursor())) : row)
+                                .withPause(pause.paused()));
             case ScheduleCommand.Backfill backfill -> backfill(backfill, now, context);
             case ScheduleCommand.Fire fire -> {
                 fire.plans().forEach(plan -> carryOut(plan, context));

@@ -101,9 +101,11 @@ public final class StoredScheduleClient implements StoredSchedules {
         List.of(FIND, PAGE, TARGETS).forEach(parts::serve);
         parts.node()
                 .telemetry()
-                .gauge("muster_stored_schedules", () -> parts.layout().of(ShardId.DEFAULT_GROUP).stream()
-                        .mapToLong(shard -> parts.peek(shard, ScheduleState::size))
-                        .sum());
+                .gauge(
+                        "muster_stored_schedules",
+                        () -> parts.layout().of(ShardId.DEFAULT_GROUP).stream()
+                                .mapToLong(shard -> parts.peek(shard, ScheduleState::size))
+                                .sum());
         shards.lead(ScheduleState.PART, leader -> new ScheduleWorker(leader, catalog, checkRoom, stalls));
     }
 

@@ -81,8 +81,7 @@ final class ConstantFlow {
             case ALOAD -> stack.add(locals.getOrDefault(operand, Set.of(new Parameter(operand))));
             case ASTORE -> store(operand);
             case DUP -> stack.add(stack.isEmpty() ? Set.of() : stack.getLast());
-            case GETSTATIC, PUTSTATIC, GETFIELD, PUTFIELD ->
-                access(opcode, Objects.requireNonNull(instruction.use()));
+            case GETSTATIC, PUTSTATIC, GETFIELD, PUTFIELD -> access(opcode, Objects.requireNonNull(instruction.use()));
             case INVOKEVIRTUAL, INVOKESPECIAL, INVOKESTATIC, INVOKEINTERFACE, INVOKEDYNAMIC ->
                 invoke(opcode, Objects.requireNonNull(instruction.use()));
             case MULTIANEWARRAY -> grow(1 - operand);

@@ -37,8 +37,7 @@ final class JournalDetails {
         List<WorkflowDetails.Step> steps = new ArrayList<>();
         kept.annex().replaced().forEach(step -> steps.add(step(step, true)));
         SortedMap<Integer, Slot> journal = new TreeMap<>(data.copy().slots());
-        data.checkpoints()
-                .forEach((slot, checkpoint) -> journal.computeIfAbsent(slot, _ -> firstAttempt(checkpoint)));
+        data.checkpoints().forEach((slot, checkpoint) -> journal.computeIfAbsent(slot, _ -> firstAttempt(checkpoint)));
         Extras.Compensations undoing = run.extras().compensations();
         journal.forEach((slot, row) -> steps.add(step(
                 new Attachments.ReplacedStep(

@@ -117,9 +117,7 @@ public final class Verifier {
         List<WorkflowMismatch> all = new ArrayList<>();
         List<WorkflowMismatch> warnings = new ArrayList<>();
         replayAll(
-                List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED),
-                _ -> true,
-                (found, _) -> {
+                List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED), _ -> true, (found, _) -> {
                     List<WorkflowMismatch> list = found.warning() ? warnings : all;
                     if (list.size() < WorkflowEngine.MISMATCHES_MAX) {
                         list.add(found);

@@ -58,12 +58,17 @@ public final class WorkProblems implements ProblemSource {
     @Override
     public void findProblems(Findings findings) {
         for (ShardId shard : shards) {
-            findings.addIfHeld("executions in " + shard.name(), () -> client.peek(shard, JournalQueries.COUNTS, true)
-                    .map(counts -> find(shard, withoutRejections(shard, counts.counts()), findings.wantsCauses())));
-            findings.addIfHeld("losses in " + shard.name(), () -> client.peek(shard, JournalQueries.LOSSES, true)
-                    .map(losses -> losses.rows().entrySet().stream()
-                            .map(row -> problem(row.getKey(), row.getValue()))
-                            .toList()));
+            findings.addIfHeld(
+                    "executions in " + shard.name(),
+                    () -> client.peek(shard, JournalQueries.COUNTS, true)
+                            .map(counts ->
+                                    find(shard, withoutRejections(shard, counts.counts()), findings.wantsCauses())));
+            findings.addIfHeld(
+                    "losses in " + shard.name(),
+                    () -> client.peek(shard, JournalQueries.LOSSES, true)
+                            .map(losses -> losses.rows().entrySet().stream()
+                                    .map(row -> problem(row.getKey(), row.getValue()))
+                                    .toList()));
         }
     }
 

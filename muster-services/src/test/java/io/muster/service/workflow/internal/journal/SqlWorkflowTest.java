@@ -138,10 +138,12 @@ class SqlWorkflowTest {
             sim.runFor(Duration.ofSeconds(4));
             List<CompletableFuture<String>> starts = IntStream.range(0, 50)
                     .mapToObj(i -> sim.ids().get(i % 3))
-                    .map(node -> cluster.fork(node, () -> cluster.on(node)
-                            .workflows()
-                            .start(Booking.class, "same", false)
-                            .runId()))
+                    .map(node -> cluster.fork(
+                            node,
+                            () -> cluster.on(node)
+                                    .workflows()
+                                    .start(Booking.class, "same", false)
+                                    .runId()))
                     .toList();
             assertEquals(1, starts.stream().map(sim::await).distinct().count());
             check(cluster, "same", false);

@@ -148,8 +148,11 @@ class StartAndSearchTest extends JournalFixture {
                     .started());
             pass(Duration.ofMillis(100));
         }
-        cluster.sim().ids().forEach(id -> IntStream.range(0, 3)
-                .forEach(shard -> cluster.sim().node(id).administration().snapshot("muster-shard-" + shard, LIMIT)));
+        cluster.sim()
+                .ids()
+                .forEach(id -> IntStream.range(0, 3)
+                        .forEach(shard ->
+                                cluster.sim().node(id).administration().snapshot("muster-shard-" + shard, LIMIT)));
         restartAll("k0");
 
         WorkflowSearch all = WorkflowSearch.ALL.withLimit(2);

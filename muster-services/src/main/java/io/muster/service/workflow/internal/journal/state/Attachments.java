@@ -270,9 +270,7 @@ public final class Attachments {
     }
 
     void addSensitive(List<String> fields) {
-        fields.stream()
-                .takeWhile(_ -> sensitive.size() < SENSITIVE_MAX)
-                .forEach(field -> sensitive.put(field, true));
+        fields.stream().takeWhile(_ -> sensitive.size() < SENSITIVE_MAX).forEach(field -> sensitive.put(field, true));
     }
 
     /** Returns the fields that no node may show. */

@@ -225,10 +225,7 @@ public final class JournalQueries {
 
     /** Counts the failed executions without the rejections. It takes no argument. Since command level 6. */
     public static final ShardQuery<Boolean, Counts> FAILURE_COUNTS = of(
-            "failure-counts",
-            Boolean.class,
-            Counts.class,
-            (tables, _) -> new Counts(tables.closed.failures.counts()));
+            "failure-counts", Boolean.class, Counts.class, (tables, _) -> new Counts(tables.closed.failures.counts()));
 
     /** Searches those executions. It works only on a local replica. */
     public static final ShardQuery<WorkflowSearch, Infos> FAILURES = of(

@@ -122,57 +122,54 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     }
 
     private JournalReply execute(JournalCommand command, PartContext<JournalCommand> context) {
-        JournalReply reply =
-                switch (command) {
-                    case JournalCommand.Advance advance ->
-                        change(tables.keyOf(advance.serial()), context, run -> run.advance(advance));
-                    case JournalCommand.Start start -> startForCaller(start, context);
-                    case JournalCommand.StartOnce once -> startOnce(once, context);
-                    case JournalCommand.StartAll all -> startAll(all, context);
-                    case JournalCommand.Granted granted -> granted(granted, context);
-                    case JournalCommand.Begun begun -> {
-                        tables.tickets.begun(begun.ticket(), context);
-                        yield JournalReply.OK;
-                    }
-                    case JournalCommand.Signal signal -> signal(signal, context);
-                    case JournalCommand.Cancel cancel ->
-                        edit(cancel.key(), context, run -> new RunCancellation(run).cancel());
-                    case JournalCommand.Terminate end -> change(end.key(), context, run -> run.terminate(end.reason()));
-                    case JournalCommand.Resume resume -> edit(resume.key(), context, RunEdit::resume);
-                    case JournalCommand.ChildEnded child ->
-                        edit(tables.keyOf(child.serial()), context, run -> new RunChildren(run).ended(child));
-                    case JournalCommand.FindChild find -> findChild(find, context);
-                    case JournalCommand.Request request -> request(request, context);
-                    case JournalCommand.Retry retry -> retry(retry.key(), retry.slot(), false, context);
-                    case JournalCommand.RetryAnew retry -> retry(retry.key(), retry.slot(), true, context);
-                    case JournalCommand.Explain explain -> explain(explain);
-                    case JournalCommand.ContinueChild child -> continueChild(child, context);
-                    case JournalCommand.Turn turn -> turn(turn, context);
-                    case JournalCommand.CancelOnce cancel -> {
-                        eviction.keepForParent(cancel.key());
-                        yield edit(cancel.key(), context, run -> new RunCancellation(run).cancelOnce());
-                    }
-                    case JournalCommand.Restart restart -> restart(restart, context);
-                    case JournalCommand.Delete delete -> {
-                        boolean listed =
-                                tables.executions.find(delete.key()) == null && tables.losses.remove(delete.key());
-                        JournalReply deleted = delete(delete.key());
-                        yield listed ? JournalReply.OK : deleted;
-                    }
-                    case JournalCommand.Dismiss dismiss -> {
-                        dismiss.losses().forEach(tables.losses::dismiss);
-                        yield JournalReply.OK;
-                    }
-                    case JournalCommand.Mask mask -> {
-                        tables.attachments.addSensitive(mask.fields());
-                        yield JournalReply.OK;
-                    }
-                    case JournalCommand.Trim trim -> trim(context.level() < Levels.EVICTION ? trim.bytes() : 0);
-                    case JournalCommand.Allow allow -> {
-                        tables.allowance.set(allow.bytes());
-                        yield JournalReply.OK;
-                    }
-                };
+        JournalReply reply = switch (command) {
+            case JournalCommand.Advance advance ->
+                change(tables.keyOf(advance.serial()), context, run -> run.advance(advance));
+            case JournalCommand.Start start -> startForCaller(start, context);
+            case JournalCommand.StartOnce once -> startOnce(once, context);
+            case JournalCommand.StartAll all -> startAll(all, context);
+            case JournalCommand.Granted granted -> granted(granted, context);
+            case JournalCommand.Begun begun -> {
+                tables.tickets.begun(begun.ticket(), context);
+                yield JournalReply.OK;
+            }
+            case JournalCommand.Signal signal -> signal(signal, context);
+            case JournalCommand.Cancel cancel -> edit(cancel.key(), context, run -> new RunCancellation(run).cancel());
+            case JournalCommand.Terminate end -> change(end.key(), context, run -> run.terminate(end.reason()));
+            case JournalCommand.Resume resume -> edit(resume.key(), context, RunEdit::resume);
+            case JournalCommand.ChildEnded child ->
+                edit(tables.keyOf(child.serial()), context, run -> new RunChildren(run).ended(child));
+            case JournalCommand.FindChild find -> findChild(find, context);
+            case JournalCommand.Request request -> request(request, context);
+            case JournalCommand.Retry retry -> retry(retry.key(), retry.slot(), false, context);
+            case JournalCommand.RetryAnew retry -> retry(retry.key(), retry.slot(), true, context);
+            case JournalCommand.Explain explain -> explain(explain);
+            case JournalCommand.ContinueChild child -> continueChild(child, context);
+            case JournalCommand.Turn turn -> turn(turn, context);
+            case JournalCommand.CancelOnce cancel -> {
+                eviction.keepForParent(cancel.key());
+                yield edit(cancel.key(), context, run -> new RunCancellation(run).cancelOnce());
+            }
+            case JournalCommand.Restart restart -> restart(restart, context);
+            case JournalCommand.Delete delete -> {
+                boolean listed = tables.executions.find(delete.key()) == null && tables.losses.remove(delete.key());
+                JournalReply deleted = delete(delete.key());
+                yield listed ? JournalReply.OK : deleted;
+            }
+            case JournalCommand.Dismiss dismiss -> {
+                dismiss.losses().forEach(tables.losses::dismiss);
+                yield JournalReply.OK;
+            }
+            case JournalCommand.Mask mask -> {
+                tables.attachments.addSensitive(mask.fields());
+                yield JournalReply.OK;
+            }
+            case JournalCommand.Trim trim -> trim(context.level() < Levels.EVICTION ? trim.bytes() : 0);
+            case JournalCommand.Allow allow -> {
+                tables.allowance.set(allow.bytes());
+                yield JournalReply.OK;
+            }
+        };
         // Only below command level 4. From that level on, the shard itself evicts after each command of any part.
         for (int i = 0;
                 context.level() < Levels.EVICTION && i < DROPS_PER_ENTRY && tables.closed.droppable() && context.full();

@@ -36,10 +36,7 @@ public final class LossTable {
 
     LossTable(PartTables tables) {
         rows = tables.table(
-                "losses",
-                Key.class,
-                Row.class,
-                (key, _) -> 200L + key.run.key().length());
+                "losses", Key.class, Row.class, (key, _) -> 200L + key.run.key().length());
     }
 
     void add(RunKey run, Kind kind, long now) {

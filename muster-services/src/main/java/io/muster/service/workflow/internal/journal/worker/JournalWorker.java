@@ -85,7 +85,8 @@ public final class JournalWorker implements PartWorker {
         this.outcomes = outcomes;
         this.engine = engine;
         this.residents = new ResidentRuns(NodeInternals.of(leader.node()).heap());
-        this.space = new RunSpace(NodeInternals.of(leader.node()).heap(), leader.shard().name(), leader.shardCount());
+        this.space = new RunSpace(
+                NodeInternals.of(leader.node()).heap(), leader.shard().name(), leader.shardCount());
         this.store = store;
         this.leader = leader;
         this.unrunnable = new UnrunnableRuns(
@@ -445,23 +446,22 @@ public final class JournalWorker implements PartWorker {
     }
 
     private void finish(WorkflowType type, RunKey key, Ending ending, RunWriter writer) throws InterruptedException {
-        JournalCommand.Progress progress =
-                switch (ending) {
-                    case Ending.Closed end ->
-                        new JournalCommand.End(
-                                end.state(),
-                                end.result(),
-                                end.failure(),
-                                end.fault(),
-                                end.rejected(),
-                                hasFailed(end) ? engine.failureJobOf(key.type()) : null);
-                    case Ending.Continued next -> new JournalCommand.Continue(Origin.Spec.of(type, next.input()));
-                    case Ending.Parked parked ->
-                        new JournalCommand.Park(
-                                Names.shown(parked.reason(), 2 * Fault.TEXT_MAX),
-                                parked.retry(),
-                                parked.cause() == null ? null : Fault.detailed(parked.cause()));
-                };
+        JournalCommand.Progress progress = switch (ending) {
+            case Ending.Closed end ->
+                new JournalCommand.End(
+                        end.state(),
+                        end.result(),
+                        end.failure(),
+                        end.fault(),
+                        end.rejected(),
+                        hasFailed(end) ? engine.failureJobOf(key.type()) : null);
+            case Ending.Continued next -> new JournalCommand.Continue(Origin.Spec.of(type, next.input()));
+            case Ending.Parked parked ->
+                new JournalCommand.Park(
+                        Names.shown(parked.reason(), 2 * Fault.TEXT_MAX),
+                        parked.retry(),
+                        parked.cause() == null ? null : Fault.detailed(parked.cause()));
+        };
         try {
             if (writer.write(progress) && ending instanceof Ending.Parked parked) {
                 engine.telemetry().parked(key.type());
