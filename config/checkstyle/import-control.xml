@@ -161,6 +161,7 @@
   </subpackage>
   <subpackage name="question">
     <allow class="io.muster.codec.TypeCodec"/>
+    <allow class="io.muster.RequestException.Reason"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="status">

@@ -265,6 +265,7 @@ class ClassifiedCallsTest extends KeyedFixture {
 
     private void collections() {
         jdkCollections();
+        lists();
         expiringEntries();
         otherCollections();
     }
@@ -313,6 +314,9 @@ class ClassifiedCallsTest extends KeyedFixture {
         call(Role.REFUSED, "ReplicatedSet.removeAll/1", () -> set().removeAll(List.of("a")));
         call(Role.REFUSED, "ReplicatedSet.retainAll/1", () -> set().retainAll(List.of()));
         call(Role.REFUSED, "ReplicatedSet.removeIf/1", () -> set().removeIf(any -> true));
+    }
+
+    private void lists() {
         call(Role.KEYED, "ReplicatedList.add/1", () -> list().add("c"));
         action(Role.KEYED, "ReplicatedList.add/2", () -> list().add(0, "c"));
         call(Role.KEYED, "ReplicatedList.addAll/1", () -> list().addAll(List.of("c")));
@@ -392,6 +396,7 @@ class ClassifiedCallsTest extends KeyedFixture {
     private void otherServices() {
         locksTopicsAndEntities();
         jobsAndWorkflows();
+        executions();
         schedulesAndOutbox();
     }
 
@@ -502,6 +507,9 @@ class ClassifiedCallsTest extends KeyedFixture {
                 Role.REFUSED,
                 "Workflows.applyToAll/4",
                 () -> on().workflows().applyToAll(WorkflowSearch.Action.CANCEL, WorkflowSearch.ALL, false, any -> {}));
+    }
+
+    private void executions() {
         action(Role.EXEMPT, "WorkflowExecution.signal/3", () -> desk().signal("note", "a", "own"));
         call(Role.EXEMPT, "WorkflowExecution.request/5", () -> desk().request("ask", "a", Integer.class, "own", DAY));
         action(Role.KEYED, "WorkflowExecution.signal/2", () -> desk().signal("note", "a"));

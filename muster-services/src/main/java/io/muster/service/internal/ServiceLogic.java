@@ -1,6 +1,7 @@
 package io.muster.service.internal;
 
 import io.muster.ApplyContext;
+import io.muster.apply.handler.ServiceRules;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ public interface ServiceLogic<C, R> {
         return 1;
     }
 
-    /** Returns whether a reply says that nothing has changed. See {@link io.muster.apply.handler.ServiceRules#isRefusal}. */
+    /** Returns whether a reply says that nothing has changed. See {@link ServiceRules#isRefusal}. */
     default boolean isRefusal(R reply) {
         return false;
     }

@@ -314,8 +314,8 @@ public final class DeploymentReader {
                                 field.id(),
                                 "holds " + type.getName()
                                         + " of a library, which can contain objects that no snapshot can"
-                                        + " store. Keep its text in a String, or use a JsonObject of JSON-P, a JsonNode of"
-                                        + " Jackson, or a record")));
+                                        + " store. Keep its text in a String, or use a JsonObject of JSON-P, a"
+                                        + " JsonNode of Jackson, or a record")));
     }
 
     private void checkEntities(ReplicatedBean<?> bean) {
