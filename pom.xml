@@ -66,12 +66,12 @@
     <jspecify.version>1.0.1</jspecify.version>
     <msgpack.version>0.9.15</msgpack.version>
     <jackson.version>2.23.1</jackson.version>
-    <yasson.version>3.0.5</yasson.version>
+    <yasson.version>3.0.7</yasson.version>
     <picocli.version>4.7.7</picocli.version>
     <h2-mvstore.version>2.6.260</h2-mvstore.version>
     <postgresql.version>42.7.15</postgresql.version>
     <narayana.version>7.3.3.Final</narayana.version>
-    <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
+    <jboss-transaction-spi.version>9.0.0.Final</jboss-transaction-spi.version>
     <temporal.version>1.42.0</temporal.version>
     <protobuf.version>3.25.9</protobuf.version>
     <gson.version>2.15.0</gson.version>
@@ -87,7 +87,7 @@
     <jersey.version>3.1.12</jersey.version>
     <mutiny.version>3.3.2</mutiny.version>
     <helidon.version>4.3.0</helidon.version>
-    <quarkus.version>3.33.2</quarkus.version>
+    <quarkus.version>3.40.2.1</quarkus.version>
 
     <!-- Libraries of the tests. -->
     <junit.version>6.1.3</junit.version>

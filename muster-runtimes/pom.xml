@@ -18,6 +18,7 @@
   <modules>
     <module>helidon</module>
     <module>quarkus</module>
+    <module>quarkus4</module>
     <module>war</module>
     <module>weld</module>
     <module>orders-quarkus</module>
@@ -36,10 +37,15 @@
     <javac.lint>all,-processing,-classfile,-path</javac.lint>
     <application>${project.basedir}/../application</application>
 
+    <quarkus4.version>4.0.2.1</quarkus4.version>
+    <!-- The newest versions of this extension and of its library that resolve. -->
+    <quarkus-fault-tolerance.version>3.38.1</quarkus-fault-tolerance.version>
+    <smallrye-fault-tolerance.version>6.11.2</smallrye-fault-tolerance.version>
+    <smallrye-config4.version>4.3.1</smallrye-config4.version>
     <liberty.version>26.0.0.3</liberty.version>
     <wildfly.version>39.0.1.Final</wildfly.version>
     <payara7.version>7.2026.12</payara7.version>
-    <weld6.version>6.0.4.Final</weld6.version>
+    <weld6.version>6.0.5.Final</weld6.version>
     <persistence-api.version>3.2.0</persistence-api.version>
     <ejb-api.version>4.0.1</ejb-api.version>
     <war-plugin.version>3.5.1</war-plugin.version>

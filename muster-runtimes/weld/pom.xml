@@ -31,7 +31,7 @@
     <dependency>
       <groupId>io.smallrye.config</groupId>
       <artifactId>smallrye-config</artifactId>
-      <version>${smallrye-config.version}</version>
+      <version>${smallrye-config4.version}</version>
     </dependency>
     <dependency>
       <groupId>jakarta.ws.rs</groupId>

@@ -25,12 +25,13 @@ enum Platform {
     QUARKUS {
         @Override
         List<String> command(Server server) throws IOException {
-            return List.of(
-                    server.java(),
-                    "-Dquarkus.http.host=127.0.0.1",
-                    "-Dquarkus.http.port=" + server.httpPort(),
-                    "-jar",
-                    quarkus(server).resolve("quarkus-run.jar").toString());
+            return quarkus(server, "quarkus");
+        }
+    },
+    QUARKUS_4 {
+        @Override
+        List<String> command(Server server) throws IOException {
+            return quarkus(server, "quarkus4");
         }
     },
     WELD {
@@ -155,12 +156,26 @@ enum Platform {
         throw new UnsupportedOperationException(this + " deploys only at its start");
     }
 
-    private static Path quarkus(Server server) throws IOException {
+    /** Returns whether the application runs with MicroProfile Health and Fault Tolerance. */
+    boolean hasMicroProfile() {
+        return this != WELD && this != QUARKUS_4;
+    }
+
+    private static List<String> quarkus(Server server, String module) throws IOException {
+        return List.of(
+                server.java(),
+                "-Dquarkus.http.host=127.0.0.1",
+                "-Dquarkus.http.port=" + server.httpPort(),
+                "-jar",
+                quarkusApplication(server, module).resolve("quarkus-run.jar").toString());
+    }
+
+    private static Path quarkusApplication(Server server, String module) throws IOException {
         if (server.database().isPresent()) {
             return built("orders-quarkus", "quarkus-app");
         }
         Path application = server.directory().resolve("quarkus-app");
-        Trees.copy(built("quarkus", "quarkus-app"), application);
+        Trees.copy(built(module, "quarkus-app"), application);
         Path jar = application.resolve("app/shop.jar");
         Files.move(server.rebuild(jar), jar, StandardCopyOption.REPLACE_EXISTING);
         return application;

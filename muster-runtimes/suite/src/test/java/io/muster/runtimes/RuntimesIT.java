@@ -47,6 +47,11 @@ class RuntimesIT {
     }
 
     @Test
+    void quarkus4() throws IOException {
+        run(Platform.QUARKUS_4, THIS_JDK);
+    }
+
+    @Test
     void liberty() throws IOException {
         run(Platform.LIBERTY, THIS_JDK);
         redeploy(Platform.LIBERTY);
@@ -81,8 +86,11 @@ class RuntimesIT {
         String release = awaitRelease(one, "n1");
         assertEquals(release, awaitRelease(one, "n2"), "each node runs its own build of one source");
         assertEquals(release, awaitRelease(one, "n3"), "each node runs its own build of one source");
-        if (runtime != Platform.WELD) {
+        if (runtime.hasMicroProfile()) {
             microProfile(one);
+        }
+        if (runtime != Platform.WELD) {
+            rest(one);
         }
         services(one, two);
         String notes = roles(runtime, one, two);
@@ -118,7 +126,7 @@ class RuntimesIT {
         assertEquals("1 [ink]", two.call("wishes", "-"));
         assertEquals(release, awaitRelease(one, "n2"));
         changeResource(one, servers.get(2), release);
-        if (runtime == Platform.HELIDON || runtime == Platform.QUARKUS) {
+        if (List.of(Platform.HELIDON, Platform.QUARKUS, Platform.QUARKUS_4).contains(runtime)) {
             parity(runtime, jdk, directory);
         }
         servers.get(2).kill();
@@ -141,7 +149,9 @@ class RuntimesIT {
                             .map(server -> server.get("/muster/status").field("role"))
                             .sorted()
                             .toList());
-            assertTrue(standby.get("/health/ready").body().matches("(?s).*\"standby\": ?true.*"));
+            if (runtime.hasMicroProfile()) {
+                assertTrue(standby.get("/health/ready").body().matches("(?s).*\"standby\": ?true.*"));
+            }
         }
     }
 
@@ -219,6 +229,9 @@ class RuntimesIT {
     private static void microProfile(Server server) {
         assertEquals("3", server.call("insist", "-"));
         assertTrue(server.get("/health/ready").body().contains("muster-audit"));
+    }
+
+    private static void rest(Server server) {
         assertEquals("RUNNING", server.get("/muster/status").field("phase"));
         assertTrue(server.get("/muster/ui").body().contains("<html"));
         assertTrue(List.of(401, 403).contains(server.get("/muster/members").code()));
