@@ -132,6 +132,7 @@ final class InterceptorCheck {
 
     private List<String> behindRouter(Map<Class<? extends Annotation>, Annotation> bindings) {
         List<Annotation> all = new ArrayList<>(bindings.values());
+        all.removeIf(this::isUnregistered);
         all.add(Routed.Literal.INSTANCE);
         List<String> names =
                 container.resolveInterceptors(InterceptionType.AROUND_INVOKE, all.toArray(Annotation[]::new)).stream()
@@ -139,6 +140,16 @@ final class InterceptorCheck {
                         .toList();
         int router = names.indexOf(RouterInterceptor.class.getSimpleName());
         return router < 0 ? List.of() : names.subList(router + 1, names.size());
+    }
+
+    /** Quarkus refuses a binding from a jar that it has not indexed, such as {@code @Retry} without its extension. */
+    private boolean isUnregistered(Annotation binding) {
+        try {
+            container.resolveInterceptors(InterceptionType.AROUND_INVOKE, binding);
+            return false;
+        } catch (IllegalArgumentException _) {
+            return true;
+        }
     }
 
     private List<String> enabledElsewhere(Set<Class<? extends Annotation>> bindings) {
