@@ -6,18 +6,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded, lock-free, multi-producer single-consumer queue that is drained in batches. Items are their own queue
- * nodes, so offering allocates nothing. A full or closed mailbox rejects an item, and the producer must then notify any
- * waiting caller.
+ * A bounded, lock-free, multi-producer single-consumer queue that is drained in batches. An item that extends {@link
+ * Item} is its own queue node, so offering it allocates nothing. A full or closed mailbox rejects an item, and the
+ * producer must then notify any waiting caller.
  *
  * <p>It is implemented as a stack that the consumer takes whole and reverses. Each node stores its depth, so the bound
  * needs no separate counter.
  *
  * @param <T> type of the items
  */
-public final class Mailbox<T extends Mailbox.Item> {
+public final class Mailbox<T> {
     /**
-     * The base class of queued items. An item is in one mailbox at a time, and can be reused once the consumer has it.
+     * The base class of frequent items, such as calls. Such an item is in one mailbox at a time, and can be reused once
+     * the consumer has it.
      */
     public abstract static class Item {
         private @Nullable Item below;
@@ -28,6 +29,15 @@ public final class Mailbox<T extends Mailbox.Item> {
     }
 
     private static final class Closed extends Item {}
+
+    /** The queue node of an item that is not its own. */
+    private static final class Carrier extends Item {
+        private final Object item;
+
+        Carrier(Object item) {
+            this.item = item;
+        }
+    }
 
     private static final Item CLOSED = new Closed();
     private static final VarHandle TOP;
@@ -81,7 +91,7 @@ public final class Mailbox<T extends Mailbox.Item> {
      * @return false if the mailbox is full or closed, in which case the item was not added
      */
     public boolean offerWithoutWaking(T item) {
-        Item self = item;
+        Item self = item instanceof Item own ? own : new Carrier(item);
         while (true) {
             Item seen = top;
             int depth = seen == null ? 1 : seen.depth + 1;
@@ -144,7 +154,7 @@ public final class Mailbox<T extends Mailbox.Item> {
             Item above = next.below;
             next.below = null;
             try {
-                consumer.accept(type.cast(next));
+                consumer.accept(type.cast(next instanceof Carrier carrier ? carrier.item : next));
             } catch (RuntimeException | Error e) {
                 undelivered = above;
                 throw e;

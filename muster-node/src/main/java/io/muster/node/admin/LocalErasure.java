@@ -236,7 +236,7 @@ final class LocalErasure {
         await("an older snapshot was still in use, for example by a backup", () -> {
             SnapshotTask.Erase task = new SnapshotTask.Erase(target.id, target.index);
             call.offer(new LoopRequest.Run(() -> target.group.driver().log().eraseSnapshots(task)));
-            return result("its older snapshots were not deleted", task.done);
+            return result("its older snapshots were not deleted", task.done());
         });
     }
 

@@ -398,18 +398,18 @@ public final class GroupDriver {
 
     void handle(LoopEvent event) {
         switch (event) {
-            case LoopEvent.Persisted persisted -> step(new Input.Persisted(persisted.sequence));
-            case LoopEvent.Fetched fetched -> step(new Input.Fetched(fetched.reader, fetched.entries));
+            case LoopEvent.Persisted persisted -> step(new Input.Persisted(persisted.sequence()));
+            case LoopEvent.Fetched fetched -> step(new Input.Fetched(fetched.reader(), fetched.entries()));
             case LoopEvent.SnapshotTaken taken ->
-                step(new Input.SnapshotTaken(taken.mark, hold.retain(taken.mark, taken.retain)));
-            case LoopEvent.SnapshotFetched fetched -> step(new Input.SnapshotFetched(fetched.mark));
+                step(new Input.SnapshotTaken(taken.mark(), hold.retain(taken.mark(), taken.retain())));
+            case LoopEvent.SnapshotFetched fetched -> step(new Input.SnapshotFetched(fetched.mark()));
             // A tick makes a leader announce its commit index, even if the tick number has not advanced.
             case LoopEvent.CommitAwaited _ -> step(new Input.Tick(outlets.tick()));
             case LoopEvent.ToPeer message -> stateTraffic.sendCheck(message);
             case LoopEvent.Applied applied -> {
-                step(new Input.Applied(applied.index));
-                reads.applied(applied.index);
-                for (AppliedCall settled : applied.settled) {
+                step(new Input.Applied(applied.index()));
+                reads.applied(applied.index());
+                for (AppliedCall settled : applied.settled()) {
                     outcomes.applied(settled, now);
                 }
             }

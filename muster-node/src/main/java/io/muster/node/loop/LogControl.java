@@ -44,7 +44,7 @@ public final class LogControl {
     /** Passes a task to the snapshot thread. Its result is false if that thread's queue is full. */
     public void eraseSnapshots(SnapshotTask.Erase task) {
         if (!outlets.snapshotWorker().offer(task)) {
-            task.done.complete(false);
+            task.done().complete(false);
         }
     }
 }

@@ -298,7 +298,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     }
 
     private void handle(LoopEvent event) {
-        GroupDriver group = groups.find(event.group);
+        GroupDriver group = groups.find(event.group());
         if (group != null) {
             group.handle(event);
         }

@@ -113,8 +113,8 @@ final class StateTraffic {
         long term = status.get().term();
         group.node()
                 .send(
-                        message.peer,
-                        new Call.Reply(group.id(), PeerMessage.TOKEN, Call.Reply.APPLIED, term, message.payload));
+                        message.peer(),
+                        new Call.Reply(group.id(), PeerMessage.TOKEN, Call.Reply.APPLIED, term, message.payload()));
     }
 
     /**

@@ -55,14 +55,6 @@ public final class RequestRouter {
             "muster.resume",
             "muster.void");
 
-    private static final class Task extends Mailbox.Item {
-        final Runnable work;
-
-        Task(Runnable work) {
-            this.work = work;
-        }
-    }
-
     /**
      * A sent or received request that awaits its response. Its deadline is in nanoseconds since the router was created.
      */
@@ -82,7 +74,7 @@ public final class RequestRouter {
     private final NodePorts node;
     private final NodeRequests api;
     private final NodeEnvironment environment;
-    private final Mailbox<Task> tasks;
+    private final Mailbox<Runnable> tasks;
     private final long origin;
     private final boolean client;
     private final AtomicLong ids;
@@ -112,7 +104,7 @@ public final class RequestRouter {
         this.node = node;
         this.api = api;
         this.environment = environment;
-        this.tasks = new Mailbox<>(Task.class, TASKS_MAX, loop);
+        this.tasks = new Mailbox<>(Runnable.class, TASKS_MAX, loop);
         this.origin = environment.nanoTime();
         this.client = node.config().client();
         this.ids = new AtomicLong(incarnation ^ origin);
@@ -139,7 +131,7 @@ public final class RequestRouter {
             return CompletableFuture.failedFuture(
                     NodeRequests.failure(Reason.OVERLOADED, to, topic, RequestQuota.LIMITS));
         }
-        if (!tasks.offer(new Task(() -> transmit(open, request)))) {
+        if (!tasks.offer(() -> transmit(open, request))) {
             outgoing.release(open.peer, open.bytes);
             return CompletableFuture.failedFuture(
                     NodeRequests.failure(Reason.UNREACHABLE, to, topic, "this node is not running"));
@@ -258,7 +250,7 @@ public final class RequestRouter {
         }
         var _ = result.whenComplete((value, thrown) -> {
             Response response = response(open.token, value, thrown);
-            tasks.offer(new Task(() -> finish(open, response)));
+            tasks.offer(() -> finish(open, response));
         });
     }
 
@@ -333,7 +325,7 @@ public final class RequestRouter {
 
     /** Runs the tasks that other threads have queued, and ends the requests whose deadline has passed. */
     public void poll(long nowNanos) {
-        tasks.drain(task -> task.work.run());
+        tasks.drain(Runnable::run);
         if (!client) {
             // Clients send no probes, because a member would then keep the labels of every client that it has met.
             probes.poll(nowNanos - origin);
@@ -356,7 +348,7 @@ public final class RequestRouter {
      * this call fail too.
      */
     public void close() {
-        tasks.close(task -> task.work.run());
+        tasks.close(Runnable::run);
         List.copyOf(sent.values()).forEach(open -> fail(open, Reason.NO_RESPONSE, "this node has stopped"));
     }
 

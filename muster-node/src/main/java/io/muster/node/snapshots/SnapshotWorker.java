@@ -167,37 +167,37 @@ public final class SnapshotWorker implements Duty {
 
     private void execute(SnapshotTask task, long now) {
         switch (task) {
-            case SnapshotTask.Asked asked -> answer(asked.peer, asked.ask, now);
+            case SnapshotTask.Asked asked -> answer(asked.peer(), asked.ask(), now);
             case SnapshotTask.Offered offered -> note(offered);
-            case SnapshotTask.Held reply -> search.received(reply.peer, reply.held);
+            case SnapshotTask.Held reply -> search.received(reply.peer(), reply.held());
             case SnapshotTask.Save save -> {
                 try {
                     // This save may cancel a download, and then only a snapshot can take its place.
-                    SnapshotWriter writer = save.idle && !offers.containsKey(save.group)
-                            ? deltas.write(save.group, save.mark, save.progress.deltaBytes)
-                            : store.write(save.group, save.mark);
-                    finish(save.group, save.mark, save.progress, writer, save.state);
+                    SnapshotWriter writer = save.idle() && !offers.containsKey(save.group())
+                            ? deltas.write(save.group(), save.mark(), save.progress().deltaBytes)
+                            : store.write(save.group(), save.mark());
+                    finish(save.group(), save.mark(), save.progress(), writer, save.state());
                 } catch (NoSpaceException e) {
                     rethrowUnlessDiskFull(e);
-                    notTaken(save.group, save.mark, save.progress, e);
+                    notTaken(save.group(), save.mark(), save.progress(), e);
                 }
             }
             case SnapshotTask.Forget gone -> {
-                forget(gone.group);
-                gone.then.run();
+                forget(gone.group());
+                gone.then().run();
             }
             case SnapshotTask.DiscardDelta discard -> {
-                deltas.discard(discard.group);
-                discard.done.complete(null);
+                deltas.discard(discard.group());
+                discard.done().complete(null);
             }
             case SnapshotTask.Erase erase -> erase(erase);
-            case SnapshotTask.Head head -> write(head.group, head.mark);
+            case SnapshotTask.Head head -> write(head.group(), head.mark());
             case SnapshotTask.Finish finish ->
-                finish(finish.group, finish.mark, finish.progress, finish.written, _ -> {});
+                finish(finish.group(), finish.mark(), finish.progress(), finish.written(), _ -> {});
             case SnapshotTask.Connected connected -> {
-                search.onConnected(connected.peer, out);
-                if (fetch != null && fetch.peer() == connected.peer) {
-                    fetch.askFrom(connected.peer, now);
+                search.onConnected(connected.peer(), out);
+                if (fetch != null && fetch.peer() == connected.peer()) {
+                    fetch.askFrom(connected.peer(), now);
                 }
             }
         }
@@ -208,12 +208,12 @@ public final class SnapshotWorker implements Duty {
      * same or a higher index, reports the stored snapshot to the replica and downloads nothing.
      */
     private void note(SnapshotTask.Offered offered) {
-        List<SnapshotMark> here = store.marks(offered.group);
+        List<SnapshotMark> here = store.marks(offered.group());
         if (!here.isEmpty()
-                && here.getFirst().last().index() >= offered.mark.last().index()) {
-            out.present(offered.group, here.getFirst());
+                && here.getFirst().last().index() >= offered.mark().last().index()) {
+            out.present(offered.group(), here.getFirst());
         } else {
-            offers.put(offered.group, new Offer(offered.peer, offered.mark, offered.followers));
+            offers.put(offered.group(), new Offer(offered.peer(), offered.mark(), offered.followers()));
         }
     }
 
@@ -231,13 +231,13 @@ public final class SnapshotWorker implements Duty {
     }
 
     private void erase(SnapshotTask.Erase task) {
-        source.closeBelow(task.group, task.below);
+        source.closeBelow(task.group(), task.below());
         boolean gone =
-                store.marks(task.group).stream().allMatch(mark -> mark.last().index() >= task.below);
+                store.marks(task.group()).stream().allMatch(mark -> mark.last().index() >= task.below());
         if (gone) {
-            deltas.erase(task.group);
+            deltas.erase(task.group());
         }
-        task.done.complete(gone);
+        task.done().complete(gone);
     }
 
     private void forget(int group) {
@@ -352,11 +352,11 @@ public final class SnapshotWorker implements Duty {
     private boolean fetch(long now) {
         SnapshotFetch active = fetch;
         if (active == null) {
-            chunks.drain(arrived -> search.received(arrived.peer, arrived.chunk));
+            chunks.drain(arrived -> search.received(arrived.peer(), arrived.chunk()));
             return begin(now);
         }
         try {
-            chunks.drain(arrived -> active.received(arrived.peer, arrived.chunk, now));
+            chunks.drain(arrived -> active.received(arrived.peer(), arrived.chunk(), now));
             if (active.commit()) {
                 end(active);
                 out.fetched(active.group(), active.mark());
@@ -516,7 +516,7 @@ public final class SnapshotWorker implements Duty {
     public static void drop(SnapshotTask task) {
         try {
             if (task instanceof SnapshotTask.Finish unfinished) {
-                unfinished.written.close();
+                unfinished.written().close();
             }
         } catch (UncheckedIOException e) {
             LOG.log(Level.DEBUG, "the next start deletes the file", e);

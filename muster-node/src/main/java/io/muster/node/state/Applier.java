@@ -142,15 +142,15 @@ public final class Applier implements Duty {
             case ApplyTask.Snapshot request -> captures.add(request, now);
             case ApplyTask.Restore restore -> restore(restore);
             case ApplyTask.Resume resume -> resume(resume);
-            case ApplyTask.Run run -> run.step.accept(applyProgress);
+            case ApplyTask.Run run -> run.step().accept(applyProgress);
             case ApplyTask.Forget gone -> {
-                stopped.take(gone.group);
-                gone.state.guard().onDeleted();
-                if (gone.emptied != null) {
-                    gone.state.empty();
+                stopped.take(gone.group());
+                gone.state().guard().onDeleted();
+                if (gone.emptied() != null) {
+                    gone.state().empty();
                 }
-                captures.forget(gone.group);
-                snapshots.forget(gone.group, gone.emptied == null ? () -> {} : gone.emptied);
+                captures.forget(gone.group());
+                snapshots.forget(gone.group(), gone.emptied() == null ? () -> {} : gone.emptied());
             }
         }
     }
@@ -160,21 +160,21 @@ public final class Applier implements Duty {
      * them, starts that snapshot before applying the entries after the index.
      */
     private void applyAndCapture(ApplyTask.Entries task) {
-        int size = task.entries.size();
+        int size = task.entries().size();
         for (int from = 0, to; from < size; from = to) {
-            long first = task.entries.get(from).index();
-            int admitted = stopped.holds(task.group) ? 0 : admitted(task.state, task.entries.subList(from, size));
+            long first = task.entries().get(from).index();
+            int admitted = stopped.holds(task.group()) ? 0 : admitted(task.state(), task.entries().subList(from, size));
             if (admitted == 0) {
                 stopped.add(task.slice(from, size));
                 return;
             }
-            to = from + 1 + (int) Math.min(admitted - 1L, captures.advance(task.group, first, now) - first);
+            to = from + 1 + (int) Math.min(admitted - 1L, captures.advance(task.group(), first, now) - first);
             ApplyTask.Entries part = to - from == size ? task : task.slice(from, to);
             try {
                 to = from + apply(part);
-                checks.onApplied(task.state);
+                checks.onApplied(task.state());
             } catch (WriteFailedException e) {
-                if (!task.state.isDirty()) {
+                if (!task.state().isDirty()) {
                     throw e;
                 }
                 stopped.add(task.slice(from, size));
@@ -211,13 +211,13 @@ public final class Applier implements Duty {
     }
 
     private void resume(ApplyTask.Resume task) {
-        if (task.mark != null && task.mark.last().index() > task.state.applied()) {
-            load(task.group, task.state, task.mark);
+        if (task.mark() != null && task.mark().last().index() > task.state().applied()) {
+            load(task.group(), task.state(), task.mark());
         }
-        task.state.guard().resume();
-        stopped.take(task.group).forEach(this::applyAndCapture);
-        if (task.saves) {
-            snapshots.force(task.group);
+        task.state().guard().resume();
+        stopped.take(task.group()).forEach(this::applyAndCapture);
+        if (task.saves()) {
+            snapshots.force(task.group());
         }
     }
 
@@ -228,14 +228,14 @@ public final class Applier implements Duty {
     }
 
     private void restore(ApplyTask.Restore task) {
-        long wanted = task.mark.last().index();
-        if (!task.state.restored().covers(wanted)) {
-            load(task.group, task.state, task.mark);
+        long wanted = task.mark().last().index();
+        if (!task.state().restored().covers(wanted)) {
+            load(task.group(), task.state(), task.mark());
         }
         // The snapshot covers the entries that were held back, but their callers must still be answered.
-        stopped.take(task.group).forEach(this::applyAndCapture);
-        task.skipped.forEach(this::applyAndCapture);
-        loop.offer(new LoopEvent.Applied(task.group, wanted, List.of()));
+        stopped.take(task.group()).forEach(this::applyAndCapture);
+        task.skipped().forEach(this::applyAndCapture);
+        loop.offer(new LoopEvent.Applied(task.group(), wanted, List.of()));
     }
 
     /**
@@ -278,15 +278,15 @@ public final class Applier implements Duty {
      * Returns the number of entries that are done, which is lower if the group has stopped before one.
      */
     private int apply(ApplyTask.Entries task) {
-        int covered = task.state.restored().covered(task.entries);
-        List<Entry> fresh = covered == 0 ? task.entries : task.entries.subList(covered, task.entries.size());
+        int covered = task.state().restored().covered(task.entries());
+        List<Entry> fresh = covered == 0 ? task.entries() : task.entries().subList(covered, task.entries().size());
         long began = applyProgress.now();
-        Applied[] results = applyAndObserve(task.state, fresh);
+        Applied[] results = applyAndObserve(task.state(), fresh);
         long nanos = applyProgress.now() - began;
         metrics.telemetry().apply().record(nanos);
         metrics.applied(results.length);
         // A witness passes all entries, and has no results.
-        int done = task.state.isWitness() ? task.entries.size() : covered + results.length;
+        int done = task.state().isWitness() ? task.entries().size() : covered + results.length;
         if (done == 0) {
             return 0;
         }
@@ -297,19 +297,19 @@ public final class Applier implements Duty {
         } finally {
             AnswerRunner.PROCESS.endBatch(batch);
         }
-        long last = task.entries.get(done - 1).index();
+        long last = task.entries().get(done - 1).index();
         if (rest != null) {
-            loop.offer(new LoopEvent.Applied(task.group, last, rest));
-        } else if (loop.offerWithoutWaking(new LoopEvent.Applied(task.group, last, List.of()))
-                && task.state.awaited()) {
+            loop.offer(new LoopEvent.Applied(task.group(), last, rest));
+        } else if (loop.offerWithoutWaking(new LoopEvent.Applied(task.group(), last, List.of()))
+                && task.state().awaited()) {
             loop.wakeIfWaiting();
         }
-        if (task.state.notices().takeAnnouncement()) {
-            loop.offer(new LoopEvent.CommitAwaited(task.group));
+        if (task.state().notices().takeAnnouncement()) {
+            loop.offer(new LoopEvent.CommitAwaited(task.group()));
         }
         if (done > covered) {
             snapshots.spent(task, nanos, now);
-            snapshots.applied(done == task.entries.size() ? task : task.slice(0, done), now);
+            snapshots.applied(done == task.entries().size() ? task : task.slice(0, done), now);
         }
         return done;
     }
@@ -323,7 +323,7 @@ public final class Applier implements Duty {
             ApplyTask.Entries task, int covered, Applied[] results, @Nullable List<AppliedCall> passed) {
         List<AppliedCall> rest = passed;
         for (int i = 0; i < results.length; i++) {
-            Waiter waiter = task.waiters[covered + i];
+            Waiter waiter = task.waiters()[covered + i];
             if (waiter == null) {
                 continue;
             }
@@ -346,9 +346,9 @@ public final class Applier implements Duty {
     private static List<AppliedCall> passed(ApplyTask.Entries task, int covered) {
         List<AppliedCall> all = new ArrayList<>();
         for (int i = 0; i < covered; i++) {
-            Waiter waiter = task.waiters[i];
+            Waiter waiter = task.waiters()[i];
             if (waiter != null) {
-                Entry entry = task.entries.get(i);
+                Entry entry = task.entries().get(i);
                 all.add(new AppliedCall(waiter, entry.index(), Applied.unseen(entry)));
             }
         }

@@ -31,7 +31,7 @@ final class Captures {
 
         Open(ApplyTask.Snapshot task, long since) {
             this.task = task;
-            this.capture = task.capture;
+            this.capture = task.capture();
             this.since = since;
         }
     }
@@ -46,16 +46,16 @@ final class Captures {
     }
 
     void add(ApplyTask.Snapshot task, long now) {
-        groups.computeIfAbsent(task.group, _ -> new ArrayList<>()).add(new Open(task, now));
-        scheduler.reserve(task.group, task.state, true, now);
-        task.state.handler().backupPending(true);
+        groups.computeIfAbsent(task.group(), _ -> new ArrayList<>()).add(new Open(task, now));
+        scheduler.reserve(task.group(), task.state(), true, now);
+        task.state().handler().backupPending(true);
     }
 
     /** Fails the pending snapshot requests of a group that was deleted or no longer has a replica on this node. */
     void forget(int group) {
         for (Open open : groups.getOrDefault(group, List.of())) {
             open.capture.miss();
-            open.task.state.handler().backupPending(false);
+            open.task.state().handler().backupPending(false);
         }
         groups.remove(group);
     }
@@ -128,15 +128,15 @@ final class Captures {
                 all.remove(open);
             }
         }
-        any.state.handler().backupPending(all.stream().anyMatch(open -> !open.started));
+        any.state().handler().backupPending(all.stream().anyMatch(open -> !open.started));
         if (all.isEmpty()) {
-            scheduler.reserve(any.group, any.state, false, now);
+            scheduler.reserve(any.group(), any.state(), false, now);
         }
         return all.isEmpty();
     }
 
     private void complete(Open open) {
-        SnapshotProgress progress = scheduler.progress(open.task.group);
+        SnapshotProgress progress = scheduler.progress(open.task.group());
         if (!progress.underway) {
             Exception failure = progress.failure;
             if (failure == null) {
@@ -152,21 +152,21 @@ final class Captures {
      * request must fail, because later entries are already applied or the caller chose no index in time.
      */
     private boolean await(Open open, boolean otherStarted, long now) {
-        int group = open.task.group;
+        int group = open.task.group();
         // Reads the progress before the stored snapshots: a snapshot that has ended is then in the store, or has
         // failed.
         boolean busy = otherStarted
-                || open.task.state.isDirty()
-                || ReleasedState.isPreparing(open.task.state)
+                || open.task.state().isDirty()
+                || ReleasedState.isPreparing(open.task.state())
                 || scheduler.progress(group).underway;
         List<SnapshotMark> marks = store.marks(group);
         long newest = marks.isEmpty() ? 0 : marks.getFirst().last().index();
-        long applied = open.task.state.applied();
+        long applied = open.task.state().applied();
         long index = open.capture.index();
         boolean stored = newest == applied;
         busy = busy
                 || (!(stored && index == Capture.CURRENT)
-                        && open.task.state.turn().mustWait());
+                        && open.task.state().turn().mustWait());
         if (!busy) {
             open.capture.ready().complete(true);
         }

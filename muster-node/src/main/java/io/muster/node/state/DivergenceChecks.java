@@ -20,21 +20,21 @@ final class DivergenceChecks {
      * other task enables them.
      */
     void accept(ApplyTask task) {
-        DivergenceDetector detector = task.state.detector();
+        DivergenceDetector detector = task.state().detector();
         if (detector == null) {
             return;
         }
         if (task instanceof ApplyTask.Forget) {
-            detectors.remove(task.group);
+            detectors.remove(task.group());
             detector.onReplaced(Long.MAX_VALUE);
         } else if (task instanceof ApplyTask.FromPeer message) {
-            if (message.payload == null) {
-                detector.onConnected(message.peer);
+            if (message.payload() == null) {
+                detector.onConnected(message.peer());
             } else {
-                detector.onMessage(message.peer, message.payload);
+                detector.onMessage(message.peer(), message.payload());
             }
         } else {
-            detectors.putIfAbsent(task.group, detector);
+            detectors.putIfAbsent(task.group(), detector);
         }
     }
 

@@ -213,7 +213,7 @@ public final class SnapshotScheduler {
 
     /** Adds to the time that a replay of the group's entries since its last snapshot would take. */
     void spent(ApplyTask.Entries task, long nanos, long now) {
-        of(task.group, task.state, now).applyNanos += nanos;
+        of(task.group(), task.state(), now).applyNanos += nanos;
     }
 
     /**
@@ -221,15 +221,15 @@ public final class SnapshotScheduler {
      * Starts a new snapshot if a count has reached its threshold and nothing prevents one now.
      */
     void applied(ApplyTask.Entries task, long now) {
-        Due due = of(task.group, task.state, now);
-        due.entries += task.entries.size();
+        Due due = of(task.group(), task.state(), now);
+        due.entries += task.entries().size();
         due.idle.onApplied(now);
-        long bytes = Entry.bytes(task.entries);
+        long bytes = Entry.bytes(task.entries());
         due.bytes += bytes;
-        metrics.heapBudget().onWritten(task.state.group(), task.entries.size(), bytes);
-        metrics.heapBudget().onState(task.state.group(), due.progress.size + due.bytes);
+        metrics.heapBudget().onWritten(task.state().group(), task.entries().size(), bytes);
+        metrics.heapBudget().onState(task.state().group(), due.progress.size + due.bytes);
         if (!due.reserved && !due.isBusy(now) && large(due) && freeSlots() > 0) {
-            takeTimed(task.group, due, now, false);
+            takeTimed(task.group(), due, now, false);
         }
     }
 

@@ -61,7 +61,7 @@ public final class StateRebuild {
     public CompletableFuture<?> discardDelta(Mailbox<SnapshotTask> snapshotWorker) {
         SnapshotTask.DiscardDelta task = new SnapshotTask.DiscardDelta(group);
         return snapshotWorker.offer(task)
-                ? task.done
+                ? task.done()
                 : CompletableFuture.failedFuture(new IllegalStateException("the snapshot thread takes no task"));
     }
 

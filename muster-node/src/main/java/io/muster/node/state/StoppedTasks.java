@@ -21,7 +21,7 @@ final class StoppedTasks {
     }
 
     void add(ApplyTask.Entries task) {
-        held.computeIfAbsent(task.group, _ -> new ArrayList<>()).add(task);
+        held.computeIfAbsent(task.group(), _ -> new ArrayList<>()).add(task);
     }
 
     /** Removes and returns the tasks of a group, in order. */

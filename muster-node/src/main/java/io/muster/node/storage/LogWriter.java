@@ -147,15 +147,15 @@ public final class LogWriter implements Duty {
             }
             if (first instanceof LogTask.Query task) {
                 open.removeFirst();
-                task.query.accept(log);
+                task.query().accept(log);
                 return;
             }
             if (first instanceof LogTask.Forget gone) {
-                writeOutsideBatch(() -> log.forget(gone.group), gone.then, nowNanos);
+                writeOutsideBatch(() -> log.forget(gone.group()), gone.then(), nowNanos);
                 return;
             }
             if (first instanceof LogTask.Change task) {
-                writeOutsideBatch(task.change, task.then, nowNanos);
+                writeOutsideBatch(task.change(), task.then(), nowNanos);
                 return;
             }
             if (first instanceof LogTask.Open begin) {
@@ -167,7 +167,7 @@ public final class LogWriter implements Duty {
         long bytes = 0;
         while (!full() && bytes < BATCH_BYTES && open.peekFirst() instanceof LogTask.Batch next) {
             open.removeFirst();
-            bytes += gather(next.writes);
+            bytes += gather(next.writes());
         }
         if (!written(() -> log.write(batch), nowNanos)) {
             return;
@@ -246,9 +246,9 @@ public final class LogWriter implements Duty {
     }
 
     private void fetch(LogTask.Fetch fetch) {
-        List<Entry> entries = log.read(fetch.group, fetch.from, fetch.to, fetch.maxBytes);
+        List<Entry> entries = log.read(fetch.group(), fetch.from(), fetch.to(), fetch.maxBytes());
         if (!entries.isEmpty()) {
-            loop.offer(new LoopEvent.Fetched(fetch.group, fetch.reader, entries));
+            loop.offer(new LoopEvent.Fetched(fetch.group(), fetch.reader(), entries));
         }
     }
 

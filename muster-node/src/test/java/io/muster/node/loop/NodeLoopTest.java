@@ -65,7 +65,7 @@ class NodeLoopTest {
                     queue(SnapshotTask.class),
                     queue(SnapshotTask.Arrived.class)));
 
-    private static <T extends Mailbox.Item> Mailbox<T> queue(Class<T> type) {
+    private static <T> Mailbox<T> queue(Class<T> type) {
         return new Mailbox<>(type, 1, new WakeSignal());
     }
 

@@ -85,7 +85,7 @@ class ApplierTest {
 
     private List<Long> told() {
         List<Long> indexes = new ArrayList<>();
-        loop.drain(event -> indexes.add(((LoopEvent.Applied) event).index));
+        loop.drain(event -> indexes.add(((LoopEvent.Applied) event).index()));
         return indexes;
     }
 
@@ -102,7 +102,7 @@ class ApplierTest {
         apply(1, 5);
         applier.doWork(0);
 
-        snapshotWorker.drain(task -> ((SnapshotTask.Finish) task).written.commit());
+        snapshotWorker.drain(task -> ((SnapshotTask.Finish) task).written().commit());
         assertEquals(List.of(new SnapshotMark(new EntryId(3, 1), Payload.EMPTY)), store.marks(1));
         assertEquals(5, state.applied());
     }

@@ -123,7 +123,7 @@ class ApplyProgressTest {
         GroupStateMachine state = new GroupStateMachine("g", new Slow(0));
         long took = turn(new ApplyTask.Entries(1, state, log, new Waiter[log.size()]));
         assertEquals((COMMANDS + PIECES) * SECOND, took);
-        snapshotWorker.drain(task -> ((SnapshotTask.Finish) task).written.commit());
+        snapshotWorker.drain(task -> ((SnapshotTask.Finish) task).written().commit());
         return store.marks(1).getFirst();
     }
 

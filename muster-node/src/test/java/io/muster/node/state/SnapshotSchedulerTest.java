@@ -74,8 +74,8 @@ class SnapshotSchedulerTest {
         logged++;
         scheduler.takeDueSnapshots(0);
         SnapshotProgress due = switch (tasks().getFirst()) {
-            case SnapshotTask.Save save -> save.progress;
-            case SnapshotTask.Finish finish -> finish.progress;
+            case SnapshotTask.Save save -> save.progress();
+            case SnapshotTask.Finish finish -> finish.progress();
             case SnapshotTask other -> throw new AssertionError(other);
         };
         assertEquals(3, due.retain, "a hundred entries may be those of a month");
@@ -94,7 +94,7 @@ class SnapshotSchedulerTest {
     void nextSnapshotIsDelayedByTheTimeThatThePreviousOneTook() {
         write(1_000);
         now = 50;
-        ((SnapshotTask.Finish) tasks().getFirst()).progress.end();
+        ((SnapshotTask.Finish) tasks().getFirst()).progress().end();
         write(1_000);
         scheduler.takeDueSnapshots(99);
         assertEquals(List.of(), tasks());
@@ -109,7 +109,7 @@ class SnapshotSchedulerTest {
         List<SnapshotTask> saved = new ArrayList<>();
         workerSignal.wakeBy(() -> snapshotWorker.drain(task -> {
             saved.add(task);
-            ((SnapshotTask.Save) task).progress.end();
+            ((SnapshotTask.Save) task).progress().end();
         }));
         for (int round = 1; round <= 2; round++) {
             workerSignal.sleep();
@@ -123,7 +123,7 @@ class SnapshotSchedulerTest {
         write(1);
         logged += 4 * BYTES;
         scheduler.takeDueSnapshots(0);
-        SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).progress;
+        SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).progress();
         due.size = 10 * BYTES;
         due.end();
         write(1);
@@ -139,7 +139,7 @@ class SnapshotSchedulerTest {
     /** Takes a snapshot of 20 MiB, and applies twice the configured number of entries. */
     private void writeToALargeState() {
         write(1_000);
-        SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).progress;
+        SnapshotProgress due = ((SnapshotTask.Finish) tasks().getFirst()).progress();
         due.size = 20 * BYTES;
         due.end();
         write(2_000);
@@ -169,7 +169,7 @@ class SnapshotSchedulerTest {
         assertEquals(List.of(), tasks());
         scheduler.spent(none, Duration.ofSeconds(1).toNanos(), now);
         write(1);
-        ((SnapshotTask.Finish) tasks().getFirst()).progress.end();
+        ((SnapshotTask.Finish) tasks().getFirst()).progress().end();
         write(2_000);
         assertEquals(List.of(), tasks());
     }
@@ -199,7 +199,7 @@ class SnapshotSchedulerTest {
     @Test
     void aSmallIdleGroupDoesNotWaitAsLongAsALargeOne() {
         write(1_000);
-        SnapshotProgress large = ((SnapshotTask.Finish) tasks().getFirst()).progress;
+        SnapshotProgress large = ((SnapshotTask.Finish) tasks().getFirst()).progress();
         large.size = 400 * BYTES;
         large.end();
         write(1);

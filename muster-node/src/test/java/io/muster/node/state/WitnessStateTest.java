@@ -61,9 +61,9 @@ class WitnessStateTest {
         Payload members = Membership.ofVoters(1, 2, 3).encode();
         assertEquals(List.of(), pass(1, EntryKind.CONFIG, members));
         SnapshotTask.Save head = pass(11, EntryKind.COMMAND, Payload.EMPTY).getFirst();
-        assertEquals(12, head.mark.last().index());
-        assertEquals(members, head.mark.members());
-        assertEquals(12, head.progress.retain, "others would keep 3");
+        assertEquals(12, head.mark().last().index());
+        assertEquals(members, head.mark().members());
+        assertEquals(12, head.progress().retain, "others would keep 3");
     }
 
     @Test
@@ -71,15 +71,15 @@ class WitnessStateTest {
         SnapshotTask.Save head = pass(12, EntryKind.COMMAND, Payload.EMPTY).getFirst();
         assertEquals(List.of(), pass(12, EntryKind.COMMAND, Payload.EMPTY));
         assertTrue(scheduler.takeDueSnapshots(0), "it has to be asked again");
-        head.progress.end();
+        head.progress().end();
         assertFalse(scheduler.takeDueSnapshots(0));
-        assertEquals(24, heads().getFirst().mark.last().index());
+        assertEquals(24, heads().getFirst().mark().last().index());
     }
 
     @Test
     void failedSnapshotDoesNotCompactTheLog() {
         SnapshotTask.Save head = pass(10, EntryKind.COMMAND, Payload.EMPTY).getFirst();
-        SnapshotWorker.notTaken(1, head.mark, head.progress, new IOException("planted"));
+        SnapshotWorker.notTaken(1, head.mark(), head.progress(), new IOException("planted"));
         scheduler.takeDueSnapshots(Duration.ofHours(2).toNanos());
         assertEquals(0, loop.drain(event -> {}), "the loop hears of no snapshot");
     }

@@ -122,7 +122,7 @@ class LogWriterTest {
                 () -> {},
                 room -> told.add(String.valueOf(room)));
         long second = 1_000_000_000L;
-        writer.tasks().offer(new LogTask.Open(() -> batch().writes, () -> told.add("begun")));
+        writer.tasks().offer(new LogTask.Open(() -> batch().writes(), () -> told.add("begun")));
         for (long turn = 1; turn <= 5; turn++) {
             writer.doWork(turn * second);
         }
