@@ -45,7 +45,7 @@ class HandlerWrappersTest {
     private final Set<String> reached = new HashSet<>();
     private final HandlerTraits traits = new HandlerTraits(
             recording(ApplicationCode.class),
-            new ApplicationBuild(null, null, null),
+            new ApplicationBuild(null, null, null, _ -> {}),
             recording(Inspectable.class),
             recording(Rewindable.class),
             recording(WorkSource.class),

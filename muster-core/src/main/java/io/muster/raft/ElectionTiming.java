@@ -62,17 +62,4 @@ public record ElectionTiming(
     public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks) {
         this(heartbeatTicks, electionTicks, jitterTicks, 1, 0, 0);
     }
-
-    /** Creates heartbeat and election settings with leader leases disabled. */
-    public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks, int patience) {
-        this(heartbeatTicks, electionTicks, jitterTicks, patience, 0, 0);
-    }
-
-    /**
-     * Creates heartbeat, election and lease settings with {@code patience} set to 1, so that this node waits no longer
-     * than other nodes before it starts an election.
-     */
-    public ElectionTiming(int heartbeatTicks, int electionTicks, int jitterTicks, int bindingTicks, int leaseTicks) {
-        this(heartbeatTicks, electionTicks, jitterTicks, 1, bindingTicks, leaseTicks);
-    }
 }

@@ -27,15 +27,7 @@ public sealed interface Input {
      * @param read the id of the read, which is never reused, not even for a retry (etcd issue 20418)
      * @param lease whether the read may be served from a lease; if so, the leader starts to maintain one
      */
-    record ReadAsked(long read, boolean lease) implements Input {
-        /**
-         * Creates a read that does not use a lease, so the leader must confirm its leadership with a round of
-         * heartbeats.
-         */
-        public ReadAsked(long read) {
-            this(read, false);
-        }
-    }
+    record ReadAsked(long read, boolean lease) implements Input {}
 
     /**
      * Requests a membership change. Answered by {@link Effect.Began} or {@link Effect.RefuseRequest}.

@@ -78,12 +78,7 @@ public sealed interface Message {
      *     while they are in contact with that leader
      */
     record Vote(int group, long from, long to, long term, boolean pre, long round, EntryId last, boolean asked)
-            implements Message {
-        /** Creates an ordinary vote or pre-vote request, which is not part of a leadership transfer. */
-        public Vote(int group, long from, long to, long term, boolean pre, long round, EntryId last) {
-            this(group, from, to, term, pre, round, last, false);
-        }
-    }
+            implements Message {}
 
     /**
      * Reply to {@link Vote}.
@@ -122,14 +117,6 @@ public sealed interface Message {
          * without this constant reply anyway, and the leader ignores those replies.
          */
         public static final long NO_ROUND = 0;
-
-        /**
-         * Creates an ordinary Raft heartbeat, with {@code binding} and {@code resting} set to false. It does not renew
-         * a leader lease, and it does not propose to suspend heartbeats while the group is idle.
-         */
-        public Heartbeat(int group, long from, long to, long term, long round, long commit, long sent) {
-            this(group, from, to, term, round, commit, sent, false, false);
-        }
     }
 
     /**
@@ -178,15 +165,7 @@ public sealed interface Message {
      * @param read id of the read, never reused by the asking node
      * @param lease whether the leader may answer from its lease instead of running a confirmation round
      */
-    record ReadIndex(int group, long from, long to, long term, long read, boolean lease) implements Message {
-        /**
-         * Creates a request that does not use a lease, so the leader must confirm its leadership with a round of
-         * heartbeats.
-         */
-        public ReadIndex(int group, long from, long to, long term, long read) {
-            this(group, from, to, term, read, false);
-        }
-    }
+    record ReadIndex(int group, long from, long to, long term, long read, boolean lease) implements Message {}
 
     /**
      * Reply to {@link ReadIndex}.

@@ -14,11 +14,6 @@ public final class Replica {
     private boolean started;
     private @Nullable String halted;
 
-    /** Creates a replica from the state recovered from stable storage. */
-    public Replica(ReplicaConfig config, Restored restored) {
-        this(config, restored, 0);
-    }
-
     /**
      * Creates a replica for a node that hosts many Raft groups. Their elections are staggered, so that groups that lose
      * their leaders together do not all hold elections at once.

@@ -28,10 +28,4 @@ public record ReplicaConfig(
             throw new IllegalArgumentException("node key must not be 0, which means no node");
         }
     }
-
-    /** Creates the settings of an ordinary replica, as opposed to a witness, which votes but has no state machine. */
-    public ReplicaConfig(
-            long self, int group, Membership members, ElectionTiming timing, ReplicationLimits limits, long seed) {
-        this(self, group, members, timing, limits, seed, false);
-    }
 }

@@ -128,7 +128,7 @@ class FollowerTest {
         Probe follower = new Probe(1, Probe.log(3, 0, 1, 1, 2), 1, 2, 3);
         follower.receive(append(3, new EntryId(1, 1), 3));
         assertEquals(1, follower.replica.status().commit());
-        follower.receive(new Message.Heartbeat(GROUP, 2, 1, 3, 1, 3, 0));
+        follower.receive(new Message.Heartbeat(GROUP, 2, 1, 3, 1, 3, 0, false, false));
         assertEquals(1, follower.replica.status().commit());
     }
 
@@ -186,10 +186,10 @@ class FollowerTest {
         follower.receive(append(1, EntryId.ZERO, 0, entry(1, 1)));
         follower.sync();
         List<Effect> effects =
-                follower.receive(new Message.Heartbeat(GROUP, 2, 1, 1, Message.Heartbeat.NO_ROUND, 1, 1));
+                follower.receive(new Message.Heartbeat(GROUP, 2, 1, 1, Message.Heartbeat.NO_ROUND, 1, 1, false, false));
         assertEquals(1, follower.replica.status().commit());
         assertEquals(List.of(), messages(effects, Message.class));
-        Message stale = new Message.Heartbeat(GROUP, 2, 1, 0, Message.Heartbeat.NO_ROUND, 1, 1);
+        Message stale = new Message.Heartbeat(GROUP, 2, 1, 0, Message.Heartbeat.NO_ROUND, 1, 1, false, false);
         assertEquals(
                 1,
                 messages(follower.receive(stale), Message.HeartbeatReply.class).size(),
@@ -200,7 +200,7 @@ class FollowerTest {
     void aFollowerAnswersALeaderOfAnEarlierTermWithTheCurrentTerm() {
         Probe follower = new Probe(1, Probe.log(7, 0), 1, 2, 3);
         Message.HeartbeatReply reply = messages(
-                        follower.receive(new Message.Heartbeat(GROUP, 2, 1, 3, 1, 0, 0)), Message.HeartbeatReply.class)
+                        follower.receive(new Message.Heartbeat(GROUP, 2, 1, 3, 1, 0, 0, false, false)), Message.HeartbeatReply.class)
                 .getFirst();
         assertEquals(7, reply.term());
         assertEquals(0, reply.round(), "it answers no round: its receiver may count its own in term 7");
@@ -229,9 +229,9 @@ class FollowerTest {
     private static int ticksUntilCampaign(long self, int group) {
         Probe follower = new Probe(
                 new ReplicaConfig(
-                        self, group, Membership.ofVoters(1, 2, 3), Probe.TIMING, ReplicationLimits.DEFAULT, self),
+                        self, group, Membership.ofVoters(1, 2, 3), Probe.TIMING, ReplicationLimits.DEFAULT, self, false),
                 Restored.empty());
-        follower.receive(new Message.Heartbeat(group, 3, self, 1, 1, 0, 0));
+        follower.receive(new Message.Heartbeat(group, 3, self, 1, 1, 0, 0, false, false));
         follower.sync();
         follower.step(new Input.PeerUnreachable(3));
         for (int ticks = 1; ; ticks++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class LeaseTest {
     private static final int BINDING = 26;
     private static final int LEASE = 20;
-    private static final ElectionTiming TIMING = new ElectionTiming(10, 100, 50, BINDING, LEASE);
+    private static final ElectionTiming TIMING = new ElectionTiming(10, 100, 50, 1, BINDING, LEASE);
 
     private final Probe leader = new Probe(1, Restored.empty(), TIMING, 1, 2, 3).lead(2);
 
@@ -56,7 +56,7 @@ class LeaseTest {
 
     @Test
     void aLeaderRenewsItsLeaseOnlyForAWhileAfterAReadAskedToUseIt() {
-        assertFalse(beat(leader.step(new Input.ReadAsked(4))).binding());
+        assertFalse(beat(leader.step(new Input.ReadAsked(4, false))).binding());
         lease(0);
         assertTrue(beat(leader.tick(10)).binding(), "for a while");
         leader.tick(TIMING.electionTicks() - 20);
@@ -87,7 +87,7 @@ class LeaseTest {
         List<Effect> after = leader.receive(question);
         assertTrue(messages(after, Message.ReadIndexReply.class).isEmpty());
         assertTrue(beat(after).binding());
-        List<Effect> strict = leader.receive(new Message.ReadIndex(GROUP, 3, 1, 1, 71));
+        List<Effect> strict = leader.receive(new Message.ReadIndex(GROUP, 3, 1, 1, 71, false));
         assertTrue(messages(strict, Message.ReadIndexReply.class).isEmpty());
     }
 
@@ -114,7 +114,7 @@ class LeaseTest {
     @Test
     void aLeaderLosesItsLeaseWhenItLearnsOfAHigherTerm() {
         lease(0);
-        leader.receive(new Message.Heartbeat(GROUP, 3, 1, 9, 1, 0, 0));
+        leader.receive(new Message.Heartbeat(GROUP, 3, 1, 9, 1, 0, 0, false, false));
         assertNull(leader.replica.lease());
     }
 
@@ -138,7 +138,7 @@ class LeaseTest {
     }
 
     private static Message.Vote vote(long term, boolean pre) {
-        return new Message.Vote(GROUP, 3, 1, term, pre, 7, new EntryId(9, 4));
+        return new Message.Vote(GROUP, 3, 1, term, pre, 7, new EntryId(9, 4), false);
     }
 
     private static Probe bound() {
@@ -230,7 +230,7 @@ class LeaseTest {
     @Test
     void aNodeThatDoesNotKnowItIsAVoterWithholdsItsVoteDuringALeaderLease() {
         Probe joining = new Probe(
-                new ReplicaConfig(1, GROUP, Membership.NONE, TIMING, ReplicationLimits.DEFAULT, 42), Restored.empty());
+                new ReplicaConfig(1, GROUP, Membership.NONE, TIMING, ReplicationLimits.DEFAULT, 42, false), Restored.empty());
         joining.receive(new Message.Heartbeat(GROUP, 2, 1, 5, 1, 0, 0, true, false));
         joining.sync();
         assertTrue(messages(joining.receive(vote(6, false)), Message.VoteReply.class)

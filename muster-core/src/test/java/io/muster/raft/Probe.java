@@ -21,18 +21,18 @@ final class Probe {
     }
 
     Probe(long self, Restored restored, ReplicationLimits limits, long... voters) {
-        this(new ReplicaConfig(self, GROUP, Membership.ofVoters(voters), TIMING, limits, 42), restored);
+        this(new ReplicaConfig(self, GROUP, Membership.ofVoters(voters), TIMING, limits, 42, false), restored);
     }
 
     Probe(long self, Restored restored, ElectionTiming timing, long... voters) {
         this(
-                new ReplicaConfig(self, GROUP, Membership.ofVoters(voters), timing, ReplicationLimits.DEFAULT, 42),
+                new ReplicaConfig(self, GROUP, Membership.ofVoters(voters), timing, ReplicationLimits.DEFAULT, 42, false),
                 restored);
     }
 
     Probe(ReplicaConfig config, Restored restored) {
         this.self = config.self();
-        this.replica = new Replica(config, restored);
+        this.replica = new Replica(config, restored, 0);
         now = 1;
         step(new Input.Tick(now));
     }

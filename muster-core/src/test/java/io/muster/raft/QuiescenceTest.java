@@ -98,7 +98,7 @@ class QuiescenceTest {
     @Test
     void aReadNeedsAQuorumEvenWhileAnIdleGroupHasSuspendedHeartbeats() {
         quiesce();
-        List<Effect> asked = leader.step(new Input.ReadAsked(5));
+        List<Effect> asked = leader.step(new Input.ReadAsked(5, false));
         assertEquals(2, messages(asked, Message.Heartbeat.class).size());
         assertTrue(Probe.only(asked, Effect.AnswerRead.class).isEmpty());
         List<Message.Heartbeat> next = messages(leader.tick(ELECTION / 2), Message.Heartbeat.class);
@@ -156,7 +156,7 @@ class QuiescenceTest {
     @Test
     void anIdleFollowerRefusesAPreVoteAndAsksTheLeaderToResumeHeartbeats() {
         Probe follower = restingFollower();
-        List<Effect> said = follower.receive(new Message.Vote(GROUP, 3, 1, 3, true, 9, new EntryId(1, 3)));
+        List<Effect> said = follower.receive(new Message.Vote(GROUP, 3, 1, 3, true, 9, new EntryId(1, 3), false));
         assertFalse(messages(said, Message.VoteReply.class).getFirst().granted());
         Message.HeartbeatReply call =
                 messages(said, Message.HeartbeatReply.class).getFirst();
@@ -194,7 +194,7 @@ class QuiescenceTest {
     @Test
     void anIdleFollowerGrantsTheSecondPreVoteRequestFromItsFormerLeader() {
         Probe follower = restingFollower();
-        Message.Vote asked = new Message.Vote(GROUP, 2, 1, 3, true, 9, new EntryId(1, 3));
+        Message.Vote asked = new Message.Vote(GROUP, 2, 1, 3, true, 9, new EntryId(1, 3), false);
         assertFalse(messages(follower.receive(asked), Message.VoteReply.class)
                 .getFirst()
                 .granted());

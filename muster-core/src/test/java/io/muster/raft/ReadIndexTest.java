@@ -15,7 +15,7 @@ class ReadIndexTest {
     void aReadWaitsUntilTheLeaderHasCommittedAnEntryOfItsOwnTerm() {
         // RD1: etcd issue 12680
         Probe leader = Probe.fresh(1).lead(2);
-        List<Effect> asked = leader.step(new Input.ReadAsked(5));
+        List<Effect> asked = leader.step(new Input.ReadAsked(5, false));
         assertTrue(only(asked, Effect.AnswerRead.class).isEmpty());
         List<Effect> committed = leader.receive(leader.ack(2, 1));
         Message.Heartbeat round = messages(committed, Message.Heartbeat.class).getFirst();
@@ -30,7 +30,7 @@ class ReadIndexTest {
         leader.receive(leader.ack(2, 1));
         Message.Heartbeat before = messages(leader.tick(Probe.TIMING.heartbeatTicks()), Message.Heartbeat.class)
                 .getFirst();
-        Message.Heartbeat after = messages(leader.step(new Input.ReadAsked(5)), Message.Heartbeat.class)
+        Message.Heartbeat after = messages(leader.step(new Input.ReadAsked(5, false)), Message.Heartbeat.class)
                 .getFirst();
         assertTrue(only(leader.receive(leader.beatReply(2, before, 1)), Effect.AnswerRead.class)
                 .isEmpty());
@@ -42,8 +42,8 @@ class ReadIndexTest {
     void aPendingReadIsRefusedWhenTheLeadershipEnds() {
         Probe leader = Probe.fresh(1).lead(2);
         leader.receive(leader.ack(2, 1));
-        leader.step(new Input.ReadAsked(5));
-        List<Effect> effects = leader.receive(new Message.Heartbeat(GROUP, 3, 1, 9, 1, 0, 0));
+        leader.step(new Input.ReadAsked(5, false));
+        List<Effect> effects = leader.receive(new Message.Heartbeat(GROUP, 3, 1, 9, 1, 0, 0, false, false));
         assertEquals(5, only(effects, Effect.RefuseRead.class).getFirst().read());
     }
 
@@ -51,11 +51,11 @@ class ReadIndexTest {
     void aFollowerRequestsTheReadIndexFromItsLeader() {
         Probe follower = new Probe(1, Probe.log(4, 0), 1, 2, 3);
         assertEquals(
-                List.of(new Effect.RefuseRead(5, new Refusal.NotLeader(0))), follower.step(new Input.ReadAsked(5)));
-        follower.receive(new Message.Heartbeat(GROUP, 2, 1, 4, 1, 0, 0));
+                List.of(new Effect.RefuseRead(5, new Refusal.NotLeader(0))), follower.step(new Input.ReadAsked(5, false)));
+        follower.receive(new Message.Heartbeat(GROUP, 2, 1, 4, 1, 0, 0, false, false));
         assertEquals(
-                List.of(new Effect.Send(new Message.ReadIndex(GROUP, 1, 2, 4, 6))),
-                follower.step(new Input.ReadAsked(6)));
+                List.of(new Effect.Send(new Message.ReadIndex(GROUP, 1, 2, 4, 6, false))),
+                follower.step(new Input.ReadAsked(6, false)));
         assertEquals(
                 List.of(new Effect.AnswerRead(6, 17)),
                 follower.receive(new Message.ReadIndexReply(GROUP, 2, 1, 4, 6, true, 17)));
@@ -77,7 +77,7 @@ class ReadIndexTest {
         single.sync();
         assertEquals(
                 List.of(new Effect.AnswerRead(5, 1)),
-                only(single.step(new Input.ReadAsked(5)), Effect.AnswerRead.class));
+                only(single.step(new Input.ReadAsked(5, false)), Effect.AnswerRead.class));
     }
 
     @Test
@@ -85,7 +85,7 @@ class ReadIndexTest {
         Probe leader = Probe.fresh(1).lead(2);
         leader.receive(leader.ack(2, 1));
         for (int i = 0; i < 1_000; i++) {
-            List<Effect> asked = leader.step(new Input.ReadAsked(i));
+            List<Effect> asked = leader.step(new Input.ReadAsked(i, false));
             leader.receive(
                     leader.beatReply(2, messages(asked, Message.Heartbeat.class).getFirst(), 1));
         }
@@ -98,12 +98,12 @@ class ReadIndexTest {
         Probe leader = Probe.fresh(1).lead(2);
         leader.receive(leader.ack(2, 1));
         for (int read = 1; read <= 4; read++) {
-            List<Message.Heartbeat> all = messages(leader.step(new Input.ReadAsked(read)), Message.Heartbeat.class);
+            List<Message.Heartbeat> all = messages(leader.step(new Input.ReadAsked(read, false)), Message.Heartbeat.class);
             assertEquals(2, all.size());
             leader.receive(leader.beatReply(3, all.getFirst(), 1));
             leader.receive(leader.beatReply(2, all.getFirst(), 1));
         }
-        List<Message.Heartbeat> few = messages(leader.step(new Input.ReadAsked(5)), Message.Heartbeat.class);
+        List<Message.Heartbeat> few = messages(leader.step(new Input.ReadAsked(5, false)), Message.Heartbeat.class);
         assertEquals(List.of(3L), few.stream().map(Message.Heartbeat::to).toList());
         // Node 3 has failed.
         List<Message.Heartbeat> again = messages(leader.tick(1), Message.Heartbeat.class);

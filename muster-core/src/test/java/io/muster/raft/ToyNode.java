@@ -36,7 +36,7 @@ final class ToyNode {
         Saved found = saved;
         List<Entry> configs =
                 disk.stream().filter(entry -> entry.kind() == EntryKind.CONFIG).toList();
-        replica = new Replica(config, new Restored(hard, terms, configs, found == null ? null : found.mark));
+        replica = new Replica(config, new Restored(hard, terms, configs, found == null ? null : found.mark), 0);
         effects = new Effects();
         applied.clear();
         if (found != null) {

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 
 class VotingTest {
     private static Message.Vote vote(long from, long term, EntryId last) {
-        return new Message.Vote(GROUP, from, 1, term, false, 7, last);
+        return new Message.Vote(GROUP, from, 1, term, false, 7, last, false);
     }
 
     private static Message.Vote preVote(long from, long term, EntryId last) {
-        return new Message.Vote(GROUP, from, 1, term, true, 7, last);
+        return new Message.Vote(GROUP, from, 1, term, true, 7, last, false);
     }
 
     @Test
@@ -79,7 +79,7 @@ class VotingTest {
     @Test
     void aVoterRefusesAPreVoteWhileItIsInContactWithALeader() {
         Probe voter = new Probe(1, Probe.log(4, 0), 1, 2, 3);
-        voter.receive(new Message.Heartbeat(GROUP, 2, 1, 4, 1, 0, 0));
+        voter.receive(new Message.Heartbeat(GROUP, 2, 1, 4, 1, 0, 0, false, false));
         assertFalse(messages(voter.receive(preVote(3, 4, EntryId.ZERO)), Message.VoteReply.class)
                 .getFirst()
                 .granted());
@@ -166,9 +166,9 @@ class VotingTest {
     @Test
     void aReplicaIgnoresMessagesForOtherGroupsAndNodes() {
         Probe voter = Probe.fresh(1);
-        assertTrue(voter.receive(new Message.Vote(GROUP + 1, 2, 1, 5, false, 1, EntryId.ZERO))
+        assertTrue(voter.receive(new Message.Vote(GROUP + 1, 2, 1, 5, false, 1, EntryId.ZERO, false))
                 .isEmpty());
-        assertTrue(voter.receive(new Message.Vote(GROUP, 2, 3, 5, false, 1, EntryId.ZERO))
+        assertTrue(voter.receive(new Message.Vote(GROUP, 2, 3, 5, false, 1, EntryId.ZERO, false))
                 .isEmpty());
         assertEquals(0, voter.replica.status().term());
     }
@@ -178,7 +178,7 @@ class VotingTest {
     void aLearnerGrantsAVoteBecauseItMayHaveBeenPromotedWithoutKnowing() {
         Probe learner = new Probe(9, Restored.empty(), 1, 2, 3);
         assertEquals(Role.LEARNER, learner.replica.status().role());
-        Message.Vote asked = new Message.Vote(GROUP, 4, 9, 5, false, 1, EntryId.ZERO);
+        Message.Vote asked = new Message.Vote(GROUP, 4, 9, 5, false, 1, EntryId.ZERO, false);
         List<Effect> effects = Probe.concat(learner.receive(asked), learner.sync());
         assertTrue(Probe.messages(effects, Message.VoteReply.class).getFirst().granted());
     }
@@ -186,7 +186,7 @@ class VotingTest {
     @Test
     void aBrokenConnectionToTheLeaderStartsAPreVoteAtOnce() {
         Probe follower = new Probe(1, Probe.log(4, 0), 1, 2, 3);
-        follower.receive(new Message.Heartbeat(GROUP, 2, 1, 4, 1, 0, 0));
+        follower.receive(new Message.Heartbeat(GROUP, 2, 1, 4, 1, 0, 0, false, false));
         assertTrue(messages(follower.tick(40), Message.Vote.class).isEmpty());
         follower.step(new Input.PeerUnreachable(2));
         assertFalse(messages(follower.tick(Probe.TIMING.heartbeatTicks()), Message.Vote.class)

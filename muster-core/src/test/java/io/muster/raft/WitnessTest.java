@@ -26,7 +26,7 @@ class WitnessTest {
     }
 
     private static Message.Vote preVote(long from, EntryId last) {
-        return new Message.Vote(GROUP, from, WITNESS, 2, true, 7, last);
+        return new Message.Vote(GROUP, from, WITNESS, 2, true, 7, last, false);
     }
 
     private static ToyGroup group(long seed) {
@@ -56,7 +56,7 @@ class WitnessTest {
         Probe witness = witness(Probe.log(2, 0, 1, 2));
         witness.tick(5_000);
         witness.receive(preVote(1, new EntryId(1, 1)));
-        witness.receive(new Message.Heartbeat(GROUP, 2, WITNESS, 2, 1, 0, 0));
+        witness.receive(new Message.Heartbeat(GROUP, 2, WITNESS, 2, 1, 0, 0, false, false));
         assertTrue(messages(witness.tick(5_000), Message.Vote.class).isEmpty());
     }
 

@@ -110,19 +110,6 @@ public final class ReplicatedState {
     }
 
     /**
-     * Restores a group's state from a snapshot of any replica. The application's state is loaded into the state machine
-     * {@code handler}, replacing its content.
-     *
-     * @param in the output of {@link #save} or {@link #freeze}; it is read to its end
-     * @throws UnreadableStateException if the bytes are not a valid snapshot; {@code handler} is then unusable
-     * @throws IOException if reading from the stream fails
-     */
-    public static ReplicatedState load(String group, CommandHandler handler, ApplyLimits limits, InputStream in)
-            throws IOException {
-        return new ReplicatedState(group, handler, limits).load(in);
-    }
-
-    /**
      * Restores this new state from a snapshot, like {@link #load(String, CommandHandler, ApplyLimits, InputStream)}. If
      * the snapshot is of another release, the result is on standby.
      */

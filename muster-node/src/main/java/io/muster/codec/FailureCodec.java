@@ -1,7 +1,6 @@
 package io.muster.codec;
 
 import io.muster.ApplicationFailedException;
-import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
@@ -331,16 +330,6 @@ public final class FailureCodec {
         } catch (RuntimeException e) {
             throw MalformedValueException.of("exception", in, e);
         }
-    }
-
-    /** Returns a digest of an exception's class, message and fields. */
-    public long digest(Throwable thrown) {
-        String message = FailureText.message(thrown);
-        FailureType type = typeOf(thrown);
-        return Digests.of(
-                Digests.of(FailureText.className(thrown)),
-                message == null ? Digests.NIL : Digests.of(message),
-                type == null ? Digests.NIL : type.digestFields(thrown));
     }
 
     private @Nullable FailureType typeOf(Throwable thrown) {

@@ -1,6 +1,5 @@
 package io.muster.codec;
 
-import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.shape.Members;
@@ -231,14 +230,6 @@ final class FailureType {
         } catch (RuntimeException e) {
             // Every replica fails on the same value. The class and the message are still encoded.
             return null;
-        }
-    }
-
-    long digestFields(Throwable thrown) {
-        try {
-            return fields.digest(thrown, 0);
-        } catch (RuntimeException e) {
-            return Digests.NIL;
         }
     }
 

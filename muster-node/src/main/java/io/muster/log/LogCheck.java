@@ -14,7 +14,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,15 +90,6 @@ public final class LogCheck {
      */
     public Map<Integer, Long> bases() {
         return new TreeMap<>(bases);
-    }
-
-    /**
-     * Passes the readable records of a locked data directory to a consumer, in write order.
-     *
-     * @throws LogFailedException if a file is not a segment, or a newer version wrote it
-     */
-    public static void dump(LogDevice device, Consumer<? super Entry> each) {
-        dumpPayloads(device, (entry, _) -> each.accept(entry));
     }
 
     /** Like {@link #dump}, but also passes each record's payload, which is valid only during the callback. */

@@ -104,11 +104,6 @@ public final class NodeAssembly {
     private @Nullable StagedBackup restoring;
 
     public NodeAssembly(
-            MusterConfig config, Map<String, CommandHandler> handlers, long schema, NodeEnvironment environment) {
-        this(config, handlers, Map.of(), schema, environment, Storage.STANDARD);
-    }
-
-    public NodeAssembly(
             MusterConfig config,
             Map<String, CommandHandler> handlers,
             Map<String, Supplier<CommandHandler>> kinds,

@@ -20,10 +20,6 @@ public record ApplicationBuild(
         CommandSchema commands,
         Supplier<@Nullable CodeOutline> outline,
         Consumer<byte[]> decoder) {
-    /** Creates a build that decodes a command only when it runs it. */
-    public ApplicationBuild(LongSupplier fingerprint, CommandSchema commands, Supplier<@Nullable CodeOutline> outline) {
-        this(fingerprint, commands, outline, _ -> {});
-    }
 
     /**
      * Returns the exception with which a constructor, a codec or the JDK rejects a value of a command, or null if none

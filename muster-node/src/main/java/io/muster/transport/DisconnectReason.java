@@ -13,104 +13,102 @@ import org.jspecify.annotations.Nullable;
  */
 public enum DisconnectReason {
     /** MUSTER-0300: the peer closed the connection without a goodbye, as happens when its process dies. */
-    CLOSED_BY_PEER(300, true),
+    CLOSED_BY_PEER(300),
     /** MUSTER-0301: the connection was reset, or a write failed. */
-    RESET(301, true),
+    RESET(301),
     /** MUSTER-0302: nothing arrived in time, or a large frame stalled. The peer hangs or the network path is down. */
-    IDLE(302, true),
+    IDLE(302),
     /**
      * MUSTER-0303: the connection was replaced by a newer one of the same type with the same peer, for example after a
      * restart.
      */
-    REPLACED(303, false),
+    REPLACED(303),
     /** MUSTER-0304: a node is shutting down. */
-    STOPPING(304, true),
+    STOPPING(304),
     /** MUSTER-0305: the peer has been removed from the list of peers. */
-    REMOVED(305, false),
+    REMOVED(305),
     /** MUSTER-0306: nothing listens at the address, or there is no route. */
-    UNREACHABLE(306, true),
+    UNREACHABLE(306),
     /** MUSTER-0307: the connection attempt timed out. */
-    CONNECT_TIMEOUT(307, true),
+    CONNECT_TIMEOUT(307),
     /** MUSTER-0308: the host name has no address, or the resolver did not answer in time. */
-    UNRESOLVED(308, true),
+    UNRESOLVED(308),
     /**
      * MUSTER-0309: the connection was opened only to learn which node listens at an address, and that node has
      * answered.
      */
-    IDENTIFIED(309, false),
+    IDENTIFIED(309),
     /** MUSTER-0310: the handshake did not complete in time (half-open connection, slowloris). */
-    HANDSHAKE_TIMEOUT(310, false),
+    HANDSHAKE_TIMEOUT(310),
     /** MUSTER-0311: the first bytes are not Muster's protocol, for example a port scan, HTTP or TLS. */
-    BAD_MAGIC(311, false),
+    BAD_MAGIC(311),
     /** MUSTER-0312: the handshake is malformed or unexpected. */
-    BAD_HELLO(312, false),
+    BAD_HELLO(312),
     /** MUSTER-0313: the versions of Muster on the two nodes cannot work together. Upgrade the older node. */
-    NO_COMMON_VERSION(313, false),
+    NO_COMMON_VERSION(313),
     /** MUSTER-0314: the peer has a different {@code muster.cluster.name} or cluster id. */
-    WRONG_CLUSTER(314, false),
+    WRONG_CLUSTER(314),
     /** MUSTER-0315: the connecting node is not in the accepting node's list of peers. */
-    UNKNOWN_MEMBER(315, false),
+    UNKNOWN_MEMBER(315),
     /** MUSTER-0316: an unexpected node answers at this address. */
-    WRONG_NODE(316, false),
+    WRONG_NODE(316),
     /** MUSTER-0317: another process uses the id of this node, or two processes use the id of a peer. */
-    DUPLICATE_ID(317, false),
+    DUPLICATE_ID(317),
     /** MUSTER-0318: the applications on the two nodes define different sets of replicated commands. */
-    WRONG_SCHEMA(318, false),
+    WRONG_SCHEMA(318),
     /**
      * MUSTER-0319: a connection limit is reached: on all connections, on unfinished handshakes, or on connections from
      * one address.
      */
-    TOO_MANY(319, false),
+    TOO_MANY(319),
     /**
      * MUSTER-0320: the wrong node opened the connection. Of two members, only the one whose node id has the smaller
      * hash may do so.
      */
-    WRONG_DIRECTION(320, false),
+    WRONG_DIRECTION(320),
     /**
      * MUSTER-0321: a member has a different data directory than before, so it may have lost its votes and log entries.
      * It cannot vote or lead until the leader accepts it back into the cluster.
      */
-    OTHER_DATA(321, false),
+    OTHER_DATA(321),
     /** MUSTER-0322: the member's data directory was rolled back, for example by restoring a backup. */
-    OLD_DATA(322, false),
+    OLD_DATA(322),
     /**
      * MUSTER-0323: the peer still belongs to the old cluster, which this node left when a forced recovery created a new
      * cluster from its data.
      */
-    GIVEN_UP(323, false),
+    GIVEN_UP(323),
     /** MUSTER-0324: one of the nodes has no cluster yet, because it still asks its peers for theirs. */
-    STARTING(324, false),
+    STARTING(324),
     /** MUSTER-0330: the bytes are not a valid frame. */
-    BAD_FRAME(330, false),
+    BAD_FRAME(330),
     /** MUSTER-0331: a received frame, or a log entry or text in it, exceeds its size limit. */
-    TOO_LARGE(331, false),
+    TOO_LARGE(331),
     /** MUSTER-0332: a received frame carries a Raft term higher than any correct peer can have reached. */
-    ABSURD_TERM(332, false),
+    ABSURD_TERM(332),
     /** MUSTER-0333: one side requires TLS, and the other has no secret or certificate. */
-    TLS_REQUIRED(333, false),
+    TLS_REQUIRED(333),
     /** MUSTER-0334: the peer has a different secret, or a certificate from a CA that is not trusted. */
-    UNTRUSTED(334, false),
+    UNTRUSTED(334),
     /** MUSTER-0335: a certificate has expired or is not valid yet. */
-    CERTIFICATE_EXPIRED(335, false),
+    CERTIFICATE_EXPIRED(335),
     /** MUSTER-0336: the peer's certificate belongs to another node id. */
-    WRONG_CERTIFICATE(336, false),
+    WRONG_CERTIFICATE(336),
     /** MUSTER-0337: the bytes are not valid TLS 1.3, or the TLS handshake exceeds a limit. */
-    TLS_FAILED(337, false),
+    TLS_FAILED(337),
     /**
      * MUSTER-0728: the peer presented no authentication ticket (a credential such as a JWT), or its ticket was refused.
      */
-    TICKET_REFUSED(728, false),
+    TICKET_REFUSED(728),
     /**
      * MUSTER-0729: a connected peer's authentication ticket (a credential such as a JWT) has expired or was revoked.
      */
-    TICKET_EXPIRED(729, false);
+    TICKET_EXPIRED(729);
 
     private final int code;
-    private final boolean evidence;
 
-    DisconnectReason(int code, boolean evidence) {
+    DisconnectReason(int code) {
         this.code = code;
-        this.evidence = evidence;
     }
 
     /** {@return the numeric code used in logs and goodbye frames} */
@@ -121,16 +119,6 @@ public enum DisconnectReason {
     /** {@return the code as it is logged, such as {@code MUSTER-0302}} */
     public String label() {
         return "MUSTER-0" + code;
-    }
-
-    /**
-     * Returns whether this reason suggests that the peer is dead, stopping or unreachable, so that its followers may
-     * prepare an election immediately.
-     *
-     * @return false if the peer is or may be alive and the problem is something else
-     */
-    public boolean evidence() {
-        return evidence;
     }
 
     /** Returns whether this reason will not go away by retrying the connection, as with a misconfiguration. */

@@ -26,11 +26,6 @@ public record LocalNode(
         }
     }
 
-    /** Creates the identity of a node whose cluster id has never been replaced by a forced recovery. */
-    public LocalNode(String nodeId, ClusterId cluster, String clusterName, long incarnation, long schema) {
-        this(nodeId, cluster, List.of(), clusterName, incarnation, schema);
-    }
-
     /** Returns the 64-bit hash of this node's id; see {@link NodeKey}. */
     public long key() {
         return NodeKey.of(nodeId);

@@ -32,25 +32,8 @@ public record TransportConfig(
         }
     }
 
-    /** Creates a configuration in which peers present no credentials beyond TLS, such as JWTs. */
-    public TransportConfig(
-            String host,
-            int port,
-            LocalNode node,
-            LinkTiming timing,
-            LinkBounds bounds,
-            HandshakePolicy policy,
-            @Nullable TransportSecurity security) {
-        this(host, port, node, timing, bounds, policy, security, null);
-    }
-
-    /** Creates a configuration without TLS that admits every member. */
-    public TransportConfig(String host, int port, LocalNode node, LinkTiming timing, LinkBounds bounds) {
-        this(host, port, node, timing, bounds, HandshakePolicy.OPEN, null);
-    }
-
     /** Creates a configuration with the default timeouts, size limits and connection limits. */
     public static TransportConfig of(String host, int port, LocalNode node) {
-        return new TransportConfig(host, port, node, LinkTiming.DEFAULT, LinkBounds.DEFAULT);
+        return new TransportConfig(host, port, node, LinkTiming.DEFAULT, LinkBounds.DEFAULT, HandshakePolicy.OPEN, null, null);
     }
 }

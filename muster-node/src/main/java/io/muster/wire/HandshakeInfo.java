@@ -147,7 +147,7 @@ public record HandshakeInfo(
 
     /** The placeholder for a handshake that says nothing about the node's data directory or role. */
     public static final HandshakeInfo NONE = new HandshakeInfo(
-            0, 0, "", 1, Admission.NOTHING, 0, false, List.of(), 0, false, 0, List.of(), List.of(), Set.of(), 0);
+            0, 0, "", 1, Admission.NOTHING, 0, false, List.of(), 0, false, 0, List.of(), List.of(), Set.of(), 0, ClusterTraits.NONE, Map.of(), Map.of());
 
     /** Copies the lists and validates the values, which may come from an untrusted peer. */
     public HandshakeInfo {
@@ -173,43 +173,5 @@ public record HandshakeInfo(
         if (commands.size() > COMMANDS_MAX) {
             throw new IllegalArgumentException("handshake with " + commands.size() + " commands");
         }
-    }
-
-    /** Creates a handshake that reports no traits and no terms. */
-    public HandshakeInfo(
-            long directoryId,
-            long starts,
-            String address,
-            int leaderRank,
-            Admission requestedAdmission,
-            long membershipVersion,
-            boolean knowsPeer,
-            List<String> members,
-            int voters,
-            boolean witness,
-            long peerDirectoryId,
-            List<String> labels,
-            List<Long> incarnations,
-            Set<Integer> commands,
-            long clockMillis) {
-        this(
-                directoryId,
-                starts,
-                address,
-                leaderRank,
-                requestedAdmission,
-                membershipVersion,
-                knowsPeer,
-                members,
-                voters,
-                witness,
-                peerDirectoryId,
-                labels,
-                incarnations,
-                commands,
-                clockMillis,
-                ClusterTraits.NONE,
-                Map.of(),
-                Map.of());
     }
 }

@@ -70,30 +70,6 @@ public record Hello(
         }
     }
 
-    /**
-     * Returns a copy of this handshake message with {@code shown} as the description of the sender's data directory and
-     * role.
-     */
-    public Hello with(HandshakeInfo shown) {
-        return new Hello(
-                versionMin,
-                versionMax,
-                cluster,
-                clusterName,
-                nodeId,
-                key,
-                incarnation,
-                lane,
-                expects,
-                frameBytes,
-                entryBytes,
-                heartbeatMillis,
-                electionMillis,
-                schema,
-                format,
-                shown);
-    }
-
     static void checkName(String what, String name, boolean mayBeEmpty) {
         boolean odd = name.length() > NAME_MAX || name.codePoints().anyMatch(Character::isISOControl);
         if (odd || (!mayBeEmpty && name.isBlank())) {

@@ -48,7 +48,7 @@ class SavedStateTest {
     }
 
     private static ReplicatedState loaded(byte[] bytes, CommandHandler handler) throws IOException {
-        return ReplicatedState.load("g", handler, SMALL, new ByteArrayInputStream(bytes));
+        return new ReplicatedState("g", handler, SMALL).load(new ByteArrayInputStream(bytes));
     }
 
     /** Generates repeated and delayed entries, with clock jumps and shared keys. */
@@ -140,8 +140,8 @@ class SavedStateTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         journal.state.save(bytes);
         Journal other = new Journal();
-        ReplicatedState restored = ReplicatedState.load(
-                "default", other, ApplyLimits.DEFAULT, new ByteArrayInputStream(bytes.toByteArray()));
+        ReplicatedState restored = new ReplicatedState(
+                "default", other, ApplyLimits.DEFAULT).load(new ByteArrayInputStream(bytes.toByteArray()));
         Entry again = new Entry(3, 1, EntryKind.COMMAND, journal.log.get(1).payload());
         Applied applied = restored.apply(again);
         assertEquals(Applied.Kind.DUPLICATE, applied.kind());
@@ -184,8 +184,8 @@ class SavedStateTest {
                 "unreadable state: section log: the state belongs to group g, not to other",
                 assertThrows(
                                 UnreadableStateException.class,
-                                () -> ReplicatedState.load(
-                                        "other", new Tally(false), SMALL, new ByteArrayInputStream(bytes)))
+                                () -> new ReplicatedState(
+                                        "other", new Tally(false), SMALL).load(new ByteArrayInputStream(bytes)))
                         .getMessage());
         assertEquals(
                 "unreadable state: section sessions has version 2, this node reads 1; upgrade this node",
@@ -261,7 +261,7 @@ class SavedStateTest {
             InputStream broken = new FailingAfter(bytes, good, planted);
             assertSame(
                     planted,
-                    assertThrows(IOException.class, () -> ReplicatedState.load("g", new Tally(false), SMALL, broken)));
+                    assertThrows(IOException.class, () -> new ReplicatedState("g", new Tally(false), SMALL).load(broken)));
         }
     }
 

@@ -133,8 +133,7 @@ class DigestTest {
             lines.add("digest " + codec.digest(value));
             lines.add("digest " + codec.digest(codec.copy(value)));
         }
-        FailureCodec failures = new Codecs(List.of()).failures(List.of(), "x");
-        lines.add("digest " + failures.digest(new IllegalStateException("x")));
+        
         return lines;
     }
 

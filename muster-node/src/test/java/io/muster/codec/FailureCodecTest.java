@@ -1,9 +1,10 @@
 package io.muster.codec;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import java.util.Arrays;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,7 +33,7 @@ class FailureCodecTest {
         Failure failure = codec.decode(codec.encode(thrown));
         Throwable exception = assertInstanceOf(Failure.Rebuilt.class, failure).exception();
         assertEquals(thrown.getClass(), exception.getClass());
-        assertEquals(codec.digest(thrown), codec.digest(exception));
+        assertArrayEquals(codec.encode(thrown), codec.encode(exception));
         @SuppressWarnings("unchecked")
         X same = (X) exception;
         return same;
@@ -279,8 +280,7 @@ class FailureCodecTest {
         IllegalStateException deep = deeper(20);
         deep.addSuppressed(new IOException("other"));
         assertArrayEquals(plain, codec.encode(deep));
-        assertEquals(codec.digest(new IllegalStateException("x")), codec.digest(deep));
-        assertNotEquals(codec.digest(new IllegalStateException("y")), codec.digest(deep));
+        assertFalse(Arrays.equals(codec.encode(new IllegalStateException("y")), codec.encode(deep)));
     }
 
     private static IllegalStateException deeper(int levels) {

@@ -134,7 +134,7 @@ class LogCheckTest {
 
     private static List<Entry> dump(ImageDevice device) {
         List<Entry> all = new ArrayList<>();
-        LogCheck.dump(new ReadOnlyDevice(device), all::add);
+        LogCheck.dumpPayloads(new ReadOnlyDevice(device), (entry, _) -> all.add(entry));
         return all;
     }
 }

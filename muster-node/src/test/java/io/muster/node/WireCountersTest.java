@@ -1,5 +1,6 @@
 package io.muster.node;
 
+import io.muster.spi.Storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -53,7 +54,7 @@ class WireCountersTest {
         cluster = Cluster.of(directory, 3);
         for (int i = 0; i < 3; i++) {
             Map<String, CommandHandler> groups = Map.of(Cluster.GROUP, new Journal());
-            nodes.add(new NodeAssembly(cluster.config(i), groups, 0, NodeEnvironment.REAL).start());
+            nodes.add(new NodeAssembly(cluster.config(i), groups, Map.of(), 0, NodeEnvironment.REAL, Storage.STANDARD).start());
         }
         nodes.getFirst().awaitLeader(Cluster.GROUP, Cluster.TIMEOUT);
         write("before");

@@ -43,7 +43,7 @@ class ClientLinksTest {
         // No connection may end for its silence.
         LinkTiming timing = LinkTiming.of(
                 LinkTiming.DEFAULT.heartbeat(), LoopbackTransports.TIMEOUT.multipliedBy(3), LoopbackTransports.TIMEOUT);
-        return new TransportConfig("127.0.0.1", 0, node, timing, bounds, policy, null);
+        return new TransportConfig("127.0.0.1", 0, node, timing, bounds, policy, null, null);
     }
 
     private Member member(int connections, int clients) {
@@ -53,7 +53,7 @@ class ClientLinksTest {
     }
 
     private TransportConfig client(int number) {
-        return config(new LocalNode("client~" + number, ClusterId.UNKNOWN, "test", 1, 0), USUAL);
+        return config(new LocalNode("client~" + number, ClusterId.UNKNOWN, List.of(), "test", 1, 0), USUAL);
     }
 
     private Member connect(int number, Member member) {

@@ -1,5 +1,8 @@
 package io.muster.transport;
 
+import io.muster.node.fixture.Hellos;
+import java.util.Map;
+import io.muster.wire.ClusterTraits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,18 +19,14 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which versions of Muster a node admits, with the handshakes that the released ones send. */
 class FormatNumberTest {
-    private static final LocalNode ME = new LocalNode("n1", LoopbackTransports.CLUSTER, "test", 1, 0);
+    private static final LocalNode ME = new LocalNode("n1", LoopbackTransports.CLUSTER, List.of(), "test", 1, 0);
 
     /** Returns what a node receives from a member with a format number, which is 0 if it announces none. */
     private static Hello released(int lane, long directoryId, int format) {
         List<String> none = List.of();
         HandshakeInfo.Admission nothing = HandshakeInfo.Admission.NOTHING;
-        return received(RawClient.greeting("n2")
-                .lane(lane)
-                .format(format)
-                .hello()
-                .with(new HandshakeInfo(
-                        directoryId, 1, "", 1, nothing, 0, false, none, 0, false, 0, none, List.of(), Set.of(), 0)));
+        return received(Hellos.with(RawClient.greeting("n2").lane(lane).format(format).hello(), new HandshakeInfo(
+                        directoryId, 1, "", 1, nothing, 0, false, none, 0, false, 0, none, List.of(), Set.of(), 0, ClusterTraits.NONE, Map.of(), Map.of())));
     }
 
     private static Hello received(Hello sent) {

@@ -34,7 +34,7 @@ public final class FrameStreamFuzz {
     private static final int MEMORY = 1 << 20;
     private static final FrameLimits LIMITS = new FrameLimits(4 << 20, 1 << 20, 0);
     private static final LocalNode ME =
-            new LocalNode("n2", new ClusterId(0x0102030405060708L, 0x090A0B0C0D0E0F10L), "orders", 8, 0);
+            new LocalNode("n2", new ClusterId(0x0102030405060708L, 0x090A0B0C0D0E0F10L), List.of(), "orders", 8, 0);
 
     private FrameStreamFuzz() {}
 

@@ -48,7 +48,7 @@ class HostileConnectionsTest {
     @AfterEach
     void theGoodConnectionIsUnharmed() {
         int before = n3.messages.size();
-        assertTrue(n1.transport.send(new Message.ReadIndex(1, n1.key(), n3.key(), 1, 1)));
+        assertTrue(n1.transport.send(new Message.ReadIndex(1, n1.key(), n3.key(), 1, 1, false)));
         transports.until(() -> n3.messages.size() > before, "the good peer served");
         assertEquals(
                 2,
@@ -187,7 +187,7 @@ class HostileConnectionsTest {
         ByteBuffer goodbye = ByteBuffer.allocate(LinkFrames.GOODBYE_BYTES_MAX);
         LinkFrames.putGoodbye(new LinkFrames.Goodbye(DisconnectReason.STOPPING.code(), "stops"), goodbye);
         ByteBuffer both = ByteBuffer.allocate(1000).put(goodbye.flip());
-        FrameCodec.encode(new Message.ReadIndex(1, N2, n1.key(), 1, 1), both);
+        FrameCodec.encode(new Message.ReadIndex(1, N2, n1.key(), 1, 1, false), both);
         n2.say(both.flip());
         assertClosed(n2, DisconnectReason.STOPPING, true);
         assertTrue(n1.messages.isEmpty());
@@ -209,7 +209,7 @@ class HostileConnectionsTest {
 
     @Test
     void aMessageBeforeTheHandshakeClosesTheConnection() {
-        RawClient early = RawClient.connect(n1).magic().say(new Message.ReadIndex(1, N2, n1.key(), 1, 1));
+        RawClient early = RawClient.connect(n1).magic().say(new Message.ReadIndex(1, N2, n1.key(), 1, 1, false));
         assertClosed(early, DisconnectReason.BAD_HELLO, false);
         assertTrue(n1.messages.isEmpty());
     }
@@ -224,7 +224,7 @@ class HostileConnectionsTest {
     @Test
     void anImplausiblyHighTermClosesTheConnection() {
         RawClient n2 = joined(Hello.CONTROL);
-        n2.say(new Message.Vote(1, N2, n1.key(), Long.MAX_VALUE, false, 1, EntryId.ZERO));
+        n2.say(new Message.Vote(1, N2, n1.key(), Long.MAX_VALUE, false, 1, EntryId.ZERO, false));
         assertClosed(n2, DisconnectReason.ABSURD_TERM, true);
         assertTrue(n1.messages.isEmpty());
     }
@@ -242,7 +242,7 @@ class HostileConnectionsTest {
         control.say(new Call.Propose(1, 1, 1, 1, Payload.EMPTY));
         assertClosed(control, DisconnectReason.BAD_FRAME, true);
         RawClient bulk = joined(Hello.BULK);
-        bulk.say(new Message.ReadIndex(1, N2, n1.key(), 1, 1));
+        bulk.say(new Message.ReadIndex(1, N2, n1.key(), 1, 1, false));
         transports.until(bulk::isEnded, "closed");
         assertEquals(2, n1.stats().disconnects(DisconnectReason.BAD_FRAME));
         assertTrue(n1.messages.isEmpty() && n1.calls.isEmpty());
@@ -279,7 +279,7 @@ class HostileConnectionsTest {
     void aPartialFrameBeforeTheCloseIsNotDelivered() {
         RawClient n2 = joined(Hello.CONTROL);
         ByteBuffer frame = ByteBuffer.allocate(100);
-        FrameCodec.encode(new Message.ReadIndex(1, N2, n1.key(), 1, 1), frame);
+        FrameCodec.encode(new Message.ReadIndex(1, N2, n1.key(), 1, 1, false), frame);
         frame.flip().limit(frame.limit() - 1);
         n2.say(frame);
         transports.turns(3);

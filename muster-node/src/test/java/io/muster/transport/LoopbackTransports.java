@@ -99,7 +99,7 @@ final class LoopbackTransports implements AutoCloseable {
     }
 
     static LocalNode node(String nodeId) {
-        return new LocalNode(nodeId, CLUSTER, "test", 1, 0);
+        return new LocalNode(nodeId, CLUSTER, List.of(), "test", 1, 0);
     }
 
     static TransportConfig config(LocalNode node) {
@@ -122,7 +122,7 @@ final class LoopbackTransports implements AutoCloseable {
     Member start(String nodeId, UnaryOperator<LinkBounds> bounds) {
         TransportConfig usual = config(node(nodeId));
         return start(
-                new TransportConfig(usual.host(), 0, usual.node(), usual.timing(), bounds.apply(usual.bounds())),
+                new TransportConfig(usual.host(), 0, usual.node(), usual.timing(), bounds.apply(usual.bounds()), HandshakePolicy.OPEN, null, null),
                 Resolver.SYSTEM);
     }
 

@@ -146,10 +146,10 @@ class FrameCodecTest {
     @Test
     void aFrameWithAnImplausiblyHighRaftTermIsRejected() {
         for (long term : new long[] {Long.MAX_VALUE, 1L << 62, (1L << 53) + 1, -1}) {
-            byte[] frame = Samples.encode(new Message.ReadIndex(1, Samples.FROM, Samples.TO, term, 1));
+            byte[] frame = Samples.encode(new Message.ReadIndex(1, Samples.FROM, Samples.TO, term, 1, false));
             assertReason(FrameException.Reason.ABSURD_TERM, () -> Samples.decode(frame));
         }
-        byte[] far = Samples.encode(new Message.ReadIndex(1, Samples.FROM, Samples.TO, (1L << 53) + 1, 1));
+        byte[] far = Samples.encode(new Message.ReadIndex(1, Samples.FROM, Samples.TO, (1L << 53) + 1, 1, false));
         FrameLimits later = Samples.LIMITS.withOwnTerm(1L << 53);
         FrameCodec.decodeMessage(ByteBuffer.wrap(far), Samples.FROM, Samples.TO, later);
     }
@@ -178,7 +178,7 @@ class FrameCodecTest {
 
     @Test
     void aVoteRequestWhoseLastLogTermExceedsTheRequestsTermIsRejected() {
-        byte[] vote = Samples.encode(new Message.Vote(1, Samples.FROM, Samples.TO, 5, false, 1, new EntryId(3, 6)));
+        byte[] vote = Samples.encode(new Message.Vote(1, Samples.FROM, Samples.TO, 5, false, 1, new EntryId(3, 6), false));
         assertReason(FrameException.Reason.BAD_VALUE, () -> Samples.decode(vote));
     }
 

@@ -62,7 +62,7 @@ public final class Greeting {
         return this;
     }
 
-    /** Returns the hello, to which {@link Hello#with} adds a {@link HandshakeInfo}. */
+    /** Returns the hello, to which {@code Hellos.with} adds a {@link HandshakeInfo}. */
     public Hello hello() {
         return new Hello(
                 versionMin,

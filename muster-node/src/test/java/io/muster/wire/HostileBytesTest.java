@@ -1,5 +1,7 @@
 package io.muster.wire;
 
+import io.muster.node.fixture.Hellos;
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -120,8 +122,8 @@ class HostileBytesTest {
                 Collections.nCopies(64, "12345678"),
                 Collections.nCopies(31, Long.MIN_VALUE),
                 IntStream.range(0, HandshakeInfo.COMMANDS_MAX).boxed().collect(Collectors.toSet()),
-                0);
-        Hello hello = greeting.hello().with(info);
+                0, ClusterTraits.NONE, Map.of(), Map.of());
+        Hello hello = Hellos.with(greeting.hello(), info);
         assertEquals(hello, HelloCodec.decode(HelloCodec.encode(hello, FrameKind.HELLO)));
     }
 

@@ -1,5 +1,6 @@
 package io.muster.wire;
 
+import io.muster.node.fixture.Hellos;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
@@ -58,13 +59,13 @@ public final class Samples {
         all.put("append-probe", new Message.Append(-1, FROM, TO, 1, -1, EntryId.ZERO, 0, List.of()));
         all.put("append-reply", new Message.AppendReply(1, FROM, TO, 5, 42, true, 11, EntryId.ZERO));
         all.put("append-reply-no", new Message.AppendReply(1, FROM, TO, 5, 42, false, 7, new EntryId(6, 2)));
-        all.put("heartbeat", new Message.Heartbeat(1, FROM, TO, 5, 9, 6, 11));
+        all.put("heartbeat", new Message.Heartbeat(1, FROM, TO, 5, 9, 6, 11, false, false));
         all.put("heartbeat-binding", new Message.Heartbeat(1, FROM, TO, 5, 9, 6, 11, true, false));
         all.put("heartbeat-resting", new Message.Heartbeat(1, FROM, TO, 5, 9, 6, 6, false, true));
         all.put("heartbeat-reply", new Message.HeartbeatReply(1, FROM, TO, 5, 9, 11, 10));
         all.put("heartbeat-reply-resting", new Message.HeartbeatReply(1, FROM, TO, 5, 9, 6, 6, true));
-        all.put("pre-vote", new Message.Vote(1, FROM, TO, 5, true, 3, new EntryId(11, 5)));
-        all.put("vote", new Message.Vote(1, FROM, TO, 6, false, 4, new EntryId(11, 5)));
+        all.put("pre-vote", new Message.Vote(1, FROM, TO, 5, true, 3, new EntryId(11, 5), false));
+        all.put("vote", new Message.Vote(1, FROM, TO, 6, false, 4, new EntryId(11, 5), false));
         all.put("asked-vote", new Message.Vote(1, FROM, TO, 6, false, 4, new EntryId(11, 5), true));
         all.put("timeout-now", new Message.TimeoutNow(1, FROM, TO, 5, new EntryId(11, 5)));
         all.put(
@@ -72,7 +73,7 @@ public final class Samples {
                 new Message.SnapshotOffer(1, FROM, TO, 5, 43, new SnapshotMark(new EntryId(1000, 4), MEMBERS)));
         all.put("pre-vote-reply", new Message.VoteReply(1, FROM, TO, 5, true, 3, true));
         all.put("vote-reply", new Message.VoteReply(1, FROM, TO, 6, false, 4, false));
-        all.put("read-index", new Message.ReadIndex(1, FROM, TO, 6, 77));
+        all.put("read-index", new Message.ReadIndex(1, FROM, TO, 6, 77, false));
         all.put("read-index-by-lease", new Message.ReadIndex(1, FROM, TO, 6, 78, true));
         all.put("read-index-reply", new Message.ReadIndexReply(1, FROM, TO, 6, 77, true, 12));
         all.put("read-index-reply-no", new Message.ReadIndexReply(1, FROM, TO, 1L << 32, 77, false, 0));
@@ -158,18 +159,18 @@ public final class Samples {
                 "hello-passport",
                 hello(
                         FrameKind.HELLO,
-                        new HandshakeInfo(-5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any, 0)));
+                        new HandshakeInfo(-5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any, 0, ClusterTraits.NONE, Map.of(), Map.of())));
         all.put(
                 "hello-named",
                 hello(
                         FrameKind.HELLO,
-                        new HandshakeInfo(9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any, 0)));
+                        new HandshakeInfo(9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any, 0, ClusterTraits.NONE, Map.of(), Map.of())));
         all.put(
                 "hello-voter",
                 hello(
                         FrameKind.HELLO_OK,
                         new HandshakeInfo(
-                                9, 4, "h1:9993", 2, none, 0, true, List.of("h2:1"), 3, false, 0, no, first, any, 0)));
+                                9, 4, "h1:9993", 2, none, 0, true, List.of("h2:1"), 3, false, 0, no, first, any, 0, ClusterTraits.NONE, Map.of(), Map.of())));
         all.putAll(hellosOfLaterVersions());
         return all;
     }
@@ -199,7 +200,7 @@ public final class Samples {
                                 List.of(),
                                 List.of(),
                                 Set.of(),
-                                1_800_000_000_000L)));
+                                1_800_000_000_000L, ClusterTraits.NONE, Map.of(), Map.of())));
         return all;
     }
 
@@ -223,11 +224,11 @@ public final class Samples {
                         labels,
                         incarnations,
                         commands,
-                        0));
+                        0, ClusterTraits.NONE, Map.of(), Map.of()));
     }
 
     private static byte[] hello(FrameKind kind, HandshakeInfo info) {
-        return HelloCodec.encode(HELLO.with(info), kind).array();
+        return HelloCodec.encode(Hellos.with(HELLO, info), kind).array();
     }
 
     /** Returns the sample frame with the given name. */

@@ -211,7 +211,7 @@ final class ActivityHost implements DynamicActivity {
      */
     private SqlSteps.Result withSql(RunningAttempt attempt, String row) {
         SqlSteps.Step step =
-                new SqlSteps.Step(SQL_SHARD, 0, row, attempt.timeout(), null, attempt.type.transactional());
+                new SqlSteps.Step(SQL_SHARD, 0, row, attempt.timeout(), null, attempt.type.transactional(), null);
         SqlSteps.Result result = sql.run(step, () -> attempt.type.secrets(attempt.call.arguments()), connection -> {
             Bytes value = attempt.type.attempt(
                     attempt.call.arguments(), attempt.context().with(connection));

@@ -49,11 +49,6 @@ public record StateObject(
         this(name, state, instance, writes, null, 0, null);
     }
 
-    /** Creates the view of an object without writes. */
-    public StateObject(String name, ObjectState state, Object instance) {
-        this(name, state, instance, List::of);
-    }
-
     /** Returns the fields by name. If a class and its superclass use one name, the second has its class as a prefix. */
     public Map<String, FieldView> fields() {
         Map<String, FieldView> views = new LinkedHashMap<>();

@@ -1,5 +1,7 @@
 package io.muster.node.bootstrap;
 
+import java.util.Map;
+import io.muster.wire.ClusterTraits;
 import io.muster.MusterConfig;
 import io.muster.node.peer.RecentRejections;
 import io.muster.node.threads.NodeEnvironment;
@@ -50,7 +52,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
     public HandshakeInfo info(long peer, @Nullable Hello theirs) {
         int voters = bootstraps() ? known : 0;
         return new HandshakeInfo(
-                0, 0, "", 1, admission, 0, false, List.of(), voters, false, 0, labels, List.of(), Set.of(), 0);
+                0, 0, "", 1, admission, 0, false, List.of(), voters, false, 0, labels, List.of(), Set.of(), 0, ClusterTraits.NONE, Map.of(), Map.of());
     }
 
     boolean bootstraps() {

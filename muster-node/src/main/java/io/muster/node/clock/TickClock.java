@@ -36,10 +36,6 @@ public final class TickClock {
     private final long electionTicks;
     private final int idleTicks;
 
-    public TickClock(long startNanos, MusterConfig.Timing timing) {
-        this(startNanos, timing, true);
-    }
-
     public TickClock(long startNanos, MusterConfig.Timing timing, boolean skipsIdleTicks) {
         this.startNanos = startNanos;
         this.tickNanos =

@@ -22,10 +22,6 @@ record Checkpoint(
         @Nullable Payload trail,
         @Nullable Long portable) {
 
-    Checkpoint(long index, long from, long results, @Nullable Long state, @Nullable Payload trail) {
-        this(index, from, results, state, trail, null);
-    }
-
     /**
      * Returns the part of a peer's checkpoint that is comparable with this replica's.
      *

@@ -31,12 +31,7 @@ public sealed interface PeerMessage {
      * @param build the fingerprint of all code that the sender's commands can run, or 0 if it is not known
      * @param writes the writes that were applied during a rollout after which the states have yet to agree
      */
-    record Report(long release, Checkpoint checkpoint, long build, List<String> writes) implements PeerMessage {
-        /** Creates the report of a replica that does not know its build. */
-        Report(long release, Checkpoint checkpoint) {
-            this(release, checkpoint, 0, List.of());
-        }
-    }
+    record Report(long release, Checkpoint checkpoint, long build, List<String> writes) implements PeerMessage {}
 
     /** The announcement that the next {@link Marker} belongs to a round; see {@link ComparisonRounds}. */
     record Notice(boolean urgent) implements PeerMessage {}

@@ -43,10 +43,6 @@ public final class EventHub {
     private long secondBegan;
     private int lines;
 
-    public EventHub(NodeEnvironment environment) {
-        this(environment, ContainerContext.NONE);
-    }
-
     /** Creates a hub that calls its listeners in the given application server context. */
     public EventHub(NodeEnvironment environment, ContainerContext context) {
         this.context = context;

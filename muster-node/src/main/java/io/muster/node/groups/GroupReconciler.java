@@ -437,7 +437,7 @@ public final class GroupReconciler {
      * without the snapshot that it depends on.
      */
     private void forget(int id) {
-        Runnable then = () -> node.loop().applier(id).offer(new ApplyTask.Forget(id, new WitnessState("")));
+        Runnable then = () -> node.loop().applier(id).offer(new ApplyTask.Forget(id, new WitnessState(""), null));
         node.loop().log().offer(new LogTask.Forget(id, then));
     }
 

@@ -38,14 +38,9 @@ public record MemberInfo(
         this(id, address, directoryId, awaitsPromotion, witness, 0);
     }
 
-    /** Creates the details of a regular member, as opposed to a witness, which votes but keeps no application state. */
-    public MemberInfo(String id, String address, long directoryId, boolean awaitsPromotion) {
-        this(id, address, directoryId, awaitsPromotion, false);
-    }
-
     /** Describes a member of which only the id is known, such as an initial voter. */
     public static MemberInfo of(String id) {
-        return new MemberInfo(id, "", 0, false);
+        return new MemberInfo(id, "", 0, false, false);
     }
 
     /**

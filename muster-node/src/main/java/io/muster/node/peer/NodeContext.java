@@ -51,7 +51,7 @@ public final class NodeContext implements NodePorts {
         this.addresses = addresses;
         this.transport = transport;
         this.failureDetector =
-                new FailureDetector(config, transport, new TickClock(0, config.timing()).silence(config.timing()));
+                new FailureDetector(config, transport, new TickClock(0, config.timing(), true).silence(config.timing()));
         this.health = health;
         this.metrics = metrics;
         this.peerAdmission = peerAdmission;

@@ -115,31 +115,7 @@ public record NodeMetadata(
      */
     public NodeMetadata(
             long directoryId, long starts, boolean quarantined, boolean joins, Map<Long, PeerIdentity> peers) {
-        this(directoryId, starts, quarantined, joins, peers, false, false, 0, List.of());
-    }
-
-    /** Creates the metadata of a directory whose cluster is no copy. */
-    public NodeMetadata(
-            long directoryId,
-            long starts,
-            boolean quarantined,
-            boolean joins,
-            Map<Long, PeerIdentity> peers,
-            boolean witness,
-            boolean fullyJoined,
-            long readmissionVersion,
-            List<Long> incarnations) {
-        this(
-                directoryId,
-                starts,
-                quarantined,
-                joins,
-                peers,
-                witness,
-                fullyJoined,
-                readmissionVersion,
-                incarnations,
-                ClusterTraits.NONE);
+        this(directoryId, starts, quarantined, joins, peers, false, false, 0, List.of(), ClusterTraits.NONE);
     }
 
     public static NodeMetadata fresh(long directoryId, boolean joins) {

@@ -57,11 +57,7 @@ public sealed interface ApplyTask {
      * @param emptied the callback to run after the group's state has been reset and its snapshots have been deleted. It
      *     is set when only this node's replica is removed, and null when the whole group is deleted
      */
-    record Forget(int group, GroupStateMachine state, @Nullable Runnable emptied) implements ApplyTask {
-        public Forget(int group, GroupStateMachine state) {
-            this(group, state, null);
-        }
-    }
+    record Forget(int group, GroupStateMachine state, @Nullable Runnable emptied) implements ApplyTask {}
 
     /**
      * A task that replaces a group's state with the content of a stored snapshot.

@@ -38,14 +38,6 @@ public final class Generation {
         return Long.signum((ApplyContext.recoveryOf(term) - ApplyContext.recoveryOf(other)) / STEP);
     }
 
-    /**
-     * Returns whether a term may be that of a successor. In a recovered cluster, it counts as recovered instead.
-     */
-    public static boolean isOfSuccessor(long term) {
-        long generation = ApplyContext.recoveryOf(term);
-        return generation >= ADDED && generation < FIRST_TIMESTAMP;
-    }
-
     /** Returns the first term of the generation of a term. */
     public static long firstTerm(long term) {
         return ApplyContext.recoveryOf(term) << TERM_BITS;

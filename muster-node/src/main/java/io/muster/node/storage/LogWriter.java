@@ -62,16 +62,6 @@ public final class LogWriter implements Duty {
     private boolean wasBusy;
 
     /**
-     * Creates the writer that performs all writes to {@code log} on the log thread. Closing the writer closes the log.
-     *
-     * @param onSegment called when the next log segment file should be allocated in advance
-     * @param onSpaceChange called when the log's free space changes
-     */
-    public LogWriter(LogStore log, Mailbox<LoopEvent> loop, Runnable onSegment, Consumer<LogSpace> onSpaceChange) {
-        this(log, loop, onSegment, onSpaceChange, Runnable::run);
-    }
-
-    /**
      * Creates the writer that performs all writes to {@code log} on the log thread. Each fsync is passed to {@code
      * timer}, which must run it and can measure its duration.
      */

@@ -105,21 +105,6 @@ public record NodeStorage(
     }
 
     /**
-     * Opens the data directory of a node, and initializes it from {@code origin} if it is new.
-     *
-     * @throws DeploymentRejectedException if the directory is locked or belongs to another node or cluster
-     * @throws StorageException if the log cannot be read
-     */
-    public static NodeStorage open(
-            MusterConfig config,
-            Origin origin,
-            Collection<Integer> groups,
-            NodeEnvironment environment,
-            Storage storage) {
-        return open(config, origin, groups, Set.of(), environment, storage);
-    }
-
-    /**
      * Opens the data directory of a node. {@code placed} holds the ids of the shards that are replicated on selected
      * nodes only.
      */

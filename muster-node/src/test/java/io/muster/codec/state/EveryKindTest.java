@@ -299,7 +299,7 @@ class EveryKindTest {
     }
 
     private static String export(ObjectState state, Kinds kinds) throws IOException {
-        return ExportedText.of(new StateObject("Kinds", state, kinds));
+        return ExportedText.of(new StateObject("Kinds", state, kinds, List::of));
     }
 
     @ParameterizedTest
@@ -331,7 +331,7 @@ class EveryKindTest {
         String exported = export(state, kinds);
         assertEquals(exported, export(state, restored));
         assertFalse(exported.contains(SECRET) || exported.contains("cut ?"), exported);
-        assertMasks(name.endsWith("Secret"), SensitiveValues.inState(List.of(new StateObject("K", state, restored))));
+        assertMasks(name.endsWith("Secret"), SensitiveValues.inState(List.of(new StateObject("K", state, restored, List::of))));
 
         StateField field = state.fields().getFirst();
         assertSizesAndShows(field.codec(), field.value(kinds));

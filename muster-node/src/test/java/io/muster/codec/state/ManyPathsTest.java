@@ -124,7 +124,7 @@ class ManyPathsTest {
     void anExportEnds(@TempDir Path directory) throws IOException {
         Tasks bean = new Tasks();
         bean.value = ladder(200, Task::after);
-        StateObject tasks = new StateObject("Tasks", fields(bean), bean);
+        StateObject tasks = new StateObject("Tasks", fields(bean), bean, List::of);
         Path file = directory.resolve("export.jsonl");
         try (Writer text = Files.newBufferedWriter(file)) {
             JsonLines out = new JsonLines(text, false);

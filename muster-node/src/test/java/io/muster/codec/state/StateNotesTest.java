@@ -195,7 +195,7 @@ class StateNotesTest {
     void anExportShowsTheFieldsOfASubclass() throws IOException {
         Users users = new Users();
         users.byId.put("a", new Admin());
-        String text = ExportedText.of(new StateObject("users", stateOf(users), users));
+        String text = ExportedText.of(new StateObject("users", stateOf(users), users, List::of));
         assertTrue(text.contains("\"level\":7"), text);
         assertFalse(text.contains("secret"), text);
     }

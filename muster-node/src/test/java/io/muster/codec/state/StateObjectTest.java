@@ -70,7 +70,7 @@ class StateObjectTest {
 
     private final Bean bean = new Bean();
     private final ObjectState state = ObjectState.find(new Codecs(), Bean.class, field -> true, "");
-    private final StateObject object = new StateObject("Bean", state, bean);
+    private final StateObject object = new StateObject("Bean", state, bean, List::of);
 
     private FieldView field(String name) {
         return object.fields().get(name);

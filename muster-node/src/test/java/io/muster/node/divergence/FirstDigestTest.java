@@ -1,5 +1,6 @@
 package io.muster.node.divergence;
 
+import io.muster.node.threads.ContainerContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -33,7 +34,7 @@ class FirstDigestTest implements ComparedState {
                     MusterConfig.read(Map.of("muster.node.id", "n1")::get, List.of())
                             .orThrow(),
                     (peer, payload) -> {},
-                    new EventHub(NodeEnvironment.REAL),
+                    new EventHub(NodeEnvironment.REAL, ContainerContext.NONE),
                     metrics,
                     () -> now,
                     () -> {

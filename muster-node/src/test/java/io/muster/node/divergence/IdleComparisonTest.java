@@ -1,5 +1,6 @@
 package io.muster.node.divergence;
 
+import io.muster.node.threads.ContainerContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -55,7 +56,7 @@ class IdleComparisonTest {
                     MusterConfig.read(Map.of("muster.node.id", id)::get, List.of())
                             .orThrow(),
                     (peer, payload) -> outbox.add(payload),
-                    new EventHub(NodeEnvironment.REAL),
+                    new EventHub(NodeEnvironment.REAL, ContainerContext.NONE),
                     new NodeMetrics(),
                     () -> now,
                     () -> {

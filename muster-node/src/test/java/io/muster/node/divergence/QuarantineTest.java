@@ -1,5 +1,6 @@
 package io.muster.node.divergence;
 
+import io.muster.node.threads.ContainerContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -36,7 +37,7 @@ class QuarantineTest {
                 "g",
                 config,
                 (peer, payload) -> {},
-                new EventHub(NodeEnvironment.REAL),
+                new EventHub(NodeEnvironment.REAL, ContainerContext.NONE),
                 new NodeMetrics(),
                 clock::get,
                 () -> () -> 0,
@@ -59,7 +60,7 @@ class QuarantineTest {
     }
 
     private static Payload report(long release) {
-        return new PeerMessage.Report(release, new Checkpoint(1, 0, 0, 42L, null)).encode();
+        return new PeerMessage.Report(release, new Checkpoint(1, 0, 0, 42L, null, null), 0, List.of()).encode();
     }
 
     @Test
@@ -73,7 +74,7 @@ class QuarantineTest {
     }
 
     private static Payload agreementAt(long index) {
-        return new PeerMessage.Report(0, new Checkpoint(index, 0, 0, new Journal().digest(), null)).encode();
+        return new PeerMessage.Report(0, new Checkpoint(index, 0, 0, new Journal().digest(), null, null), 0, List.of()).encode();
     }
 
     @Test
@@ -103,7 +104,7 @@ class QuarantineTest {
     void replicaWithADifferentCommandResultButTheSameStateWarnsAndKeepsServing() {
         DivergenceDetector detector = detectorAtTheFirstCheckpoint();
         Payload report =
-                new PeerMessage.Report(0, new Checkpoint(1, 0, 9, new Journal().digest(), Payload.EMPTY)).encode();
+                new PeerMessage.Report(0, new Checkpoint(1, 0, 9, new Journal().digest(), Payload.EMPTY, null), 0, List.of()).encode();
         detector.onMessage(N2, report);
         detector.onMessage(N3, report);
         assertTrue(state.divergence().startsWith("MUSTER-0608"));

@@ -72,7 +72,7 @@ class VotesTest {
 
         private Checkpoint parse(String cell) {
             Long digest = cell.endsWith("?") ? null : Long.valueOf(cell.substring(1));
-            return new Checkpoint(index, index - 1, cell.charAt(0), digest, null);
+            return new Checkpoint(index, index - 1, cell.charAt(0), digest, null, null);
         }
     }
 

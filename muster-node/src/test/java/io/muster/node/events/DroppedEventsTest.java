@@ -1,5 +1,6 @@
 package io.muster.node.events;
 
+import io.muster.node.threads.ContainerContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class DroppedEventsTest {
     @Test
     void aSlowListenerLearnsHowManyEventsItMissed() throws Exception {
-        EventHub hub = new EventHub(NodeEnvironment.REAL);
+        EventHub hub = new EventHub(NodeEnvironment.REAL, ContainerContext.NONE);
         hub.describe("n1", List.of("default", "muster-quiet"));
         List<ClusterEvent> heard = new CopyOnWriteArrayList<>();
         CompletableFuture<Boolean> blocked = new CompletableFuture<>();

@@ -1,5 +1,6 @@
 package io.muster.node.events;
 
+import io.muster.node.threads.ContainerContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,7 +38,7 @@ class EventHubRaceTest {
     }
 
     private static final class Scene {
-        final EventHub hub = new EventHub(NodeEnvironment.REAL);
+        final EventHub hub = new EventHub(NodeEnvironment.REAL, ContainerContext.NONE);
         final List<Long> got = new ArrayList<>(); // the hub delivers one at a time, so this needs no lock
         final AtomicInteger inside = new AtomicInteger();
         final CountDownLatch all = new CountDownLatch(2 * EACH);

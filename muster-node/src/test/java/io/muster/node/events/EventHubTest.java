@@ -1,5 +1,6 @@
 package io.muster.node.events;
 
+import io.muster.node.threads.ContainerContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.ClusterEvent;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class EventHubTest {
-    private final EventHub hub = new EventHub(NodeEnvironment.REAL);
+    private final EventHub hub = new EventHub(NodeEnvironment.REAL, ContainerContext.NONE);
     private final List<Long> heard = new CopyOnWriteArrayList<>();
 
     private void publish(long from, long to) {
@@ -58,7 +59,7 @@ class EventHubTest {
     @Test
     void eventLoggingIsRateLimited() {
         try (LogLines lines = new LogLines()) {
-            EventHub fresh = new EventHub(new FrozenClock());
+            EventHub fresh = new EventHub(new FrozenClock(), ContainerContext.NONE);
             for (int group = 0; group < 10_000; group++) {
                 fresh.publish(new ClusterEvent.NodeReady("g" + group, 1, "planted"));
             }

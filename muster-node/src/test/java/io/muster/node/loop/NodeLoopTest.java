@@ -42,10 +42,10 @@ import org.junit.jupiter.api.Test;
 class NodeLoopTest {
     private final List<Input> steps = new ArrayList<>();
     private final PlainGroupContext groupContext =
-            new PlainGroupContext(new ElectionTiming(10, 100, 50, 26, 20), new Steps());
+            new PlainGroupContext(new ElectionTiming(10, 100, 50, 1, 26, 20), new Steps());
     private final PausingTransport transport = new PausingTransport();
     private final TickClock clock =
-            new TickClock(0, groupContext.groupContext().node().config().timing());
+            new TickClock(0, groupContext.groupContext().node().config().timing(), true);
     private final LoopInbox inbox = LoopInbox.forCalls(10);
     private final NodeLoop loop = new NodeLoop(
             transport,

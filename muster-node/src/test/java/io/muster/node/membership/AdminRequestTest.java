@@ -19,7 +19,7 @@ class AdminRequestTest {
     private static final Membership THREE =
             InitialVoters.of(List.of("n1", "n2", "n3")).membership();
     private static final Membership WITH_LEARNER = THREE.with(
-            List.of(new Change(NodeKey.of("n4"), Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, true).encode())));
+            List.of(new Change(NodeKey.of("n4"), Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, true, false).encode())));
 
     private static List<Change> open(Membership group, MemberChange... changes) {
         return AdminRequest.members(List.of(changes))
@@ -73,13 +73,13 @@ class AdminRequestTest {
     @Test
     void newMemberStartsAsALearnerAndIsPromotedByDefault() {
         assertEquals(
-                List.of(change("n5", Standing.LEARNER, new MemberInfo("n5", "h5:5", 0, true))),
+                List.of(change("n5", Standing.LEARNER, new MemberInfo("n5", "h5:5", 0, true, false))),
                 open(THREE, MemberChange.add("n5", "h5:5")));
         assertEquals(
-                List.of(change("n5", Standing.LEARNER, new MemberInfo("n5", "h5:5", 0, false))),
+                List.of(change("n5", Standing.LEARNER, new MemberInfo("n5", "h5:5", 0, false, false))),
                 open(THREE, MemberChange.addLearner("n5", "h5:5")));
         assertEquals(
-                List.of(change("n4", Standing.LEARNER, new MemberInfo("n4", "h7:7", 0, true))),
+                List.of(change("n4", Standing.LEARNER, new MemberInfo("n4", "h7:7", 0, true, false))),
                 open(WITH_LEARNER, MemberChange.addLearner("n4", "h7:7")),
                 "it has moved, and still wants to vote");
         assertEquals(List.of(), open(WITH_LEARNER, MemberChange.addLearner("n4", "h4:4")));
@@ -89,7 +89,7 @@ class AdminRequestTest {
     void promotionRemovalAndDemotionFormOneConfigurationChange() {
         assertEquals(
                 List.of(
-                        change("n4", Standing.VOTER, new MemberInfo("n4", "h4:4", 0, false)),
+                        change("n4", Standing.VOTER, new MemberInfo("n4", "h4:4", 0, false, false)),
                         new Change(NodeKey.of("n1"), Standing.GONE, null),
                         change("n2", Standing.LEARNER, MemberInfo.of("n2"))),
                 open(WITH_LEARNER, MemberChange.promote("n4"), MemberChange.remove("n1"), MemberChange.demote("n2")));
@@ -105,10 +105,10 @@ class AdminRequestTest {
         assertEquals(List.of(MemberChange.add("n4", "h4:4")), towards(THREE, WITH_LEARNER));
         assertEquals(List.of(MemberChange.remove("n4")), towards(WITH_LEARNER, THREE));
         Membership four =
-                WITH_LEARNER.with(List.of(change("n4", Standing.VOTER, new MemberInfo("n4", "h4:4", 0, false))));
+                WITH_LEARNER.with(List.of(change("n4", Standing.VOTER, new MemberInfo("n4", "h4:4", 0, false, false))));
         assertEquals(List.of(), towards(WITH_LEARNER, four.settled()), "it will vote as soon as it can");
         Membership observed =
-                WITH_LEARNER.with(List.of(change("n4", Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, false))));
+                WITH_LEARNER.with(List.of(change("n4", Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, false, false))));
         assertEquals(List.of(MemberChange.demote("n4")), towards(four.settled(), observed));
         assertEquals(List.of(MemberChange.promote("n4")), towards(observed, four.settled()));
         assertEquals(List.of(MemberChange.addLearner("n4", "h4:4")), towards(THREE, observed));

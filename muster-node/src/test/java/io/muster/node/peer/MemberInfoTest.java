@@ -12,7 +12,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class MemberInfoTest {
-    private static final MemberInfo FULL = new MemberInfo("n4", "[2001:db8::1]:9993", -7, true);
+    private static final MemberInfo FULL = new MemberInfo("n4", "[2001:db8::1]:9993", -7, true, false);
 
     @Test
     void memberInfoRoundTripsAndItsEncodingOmitsUnsetFields() {
@@ -25,7 +25,7 @@ class MemberInfoTest {
 
     @Test
     void memberInfoWithTheLongestIdAndAddressStaysWithinTheEncodedSizeLimit() {
-        MemberInfo longest = new MemberInfo("x".repeat(128), "h".repeat(253) + ":65535", Long.MIN_VALUE, true);
+        MemberInfo longest = new MemberInfo("x".repeat(128), "h".repeat(253) + ":65535", Long.MIN_VALUE, true, false);
         assertTrue(longest.encode().size() <= Membership.ABOUT_MAX);
     }
 

@@ -114,7 +114,7 @@ class PeerAdmissionTest extends AdmissionFixture {
     /** Guards against: a readmitted member and a lagging one ignore each other's votes and elect no leader. */
     @Test
     void voteOfAWipedPeerIsIgnoredUntilTheLocalLogShowsThatItRejoined() {
-        Message word = new Message.Heartbeat(1, N2, N1, 5, 1, 9, 0);
+        Message word = new Message.Heartbeat(1, N2, N1, 5, 1, 9, 0, false, false);
         Message vote = new Message.VoteReply(1, N2, N1, 5, false, 1, true);
         IdentityFence group = fence(1);
         assertNull(answer(5, 1, 100));

@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -59,7 +60,7 @@ class ForcedRecoveryCrashTest {
     }
 
     private NodeStorage start(LogDevice device) {
-        return NodeStorage.open(config, initialVoters, GROUPS, on(device), Storage.STANDARD);
+        return NodeStorage.open(config, initialVoters, GROUPS, Set.of(), on(device), Storage.STANDARD);
     }
 
     /** Returns the disk of a node whose last entries were not known to be committed. */

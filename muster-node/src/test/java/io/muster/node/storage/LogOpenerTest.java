@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -66,7 +67,7 @@ class LogOpenerTest {
     private NodeStorage open(Storage storage) {
         NodeStorage.Origin initialVoters = NodeStorage.Origin.bootstrapping(InitialVoters.of(List.of("n1")), "muster");
         return NodeStorage.open(
-                Cluster.of(directory, 1).config(0), initialVoters, List.of(1), NodeEnvironment.REAL, storage);
+                Cluster.of(directory, 1).config(0), initialVoters, List.of(1), Set.of(), NodeEnvironment.REAL, storage);
     }
 
     private String refused(Storage storage) {

@@ -48,7 +48,7 @@ class LogWriterTest {
     void writerReportsEachBatchAsDurableEvenIfNewWritesKeepArriving() {
         BusyLog log = new BusyLog();
         Mailbox<LoopEvent> loop = new Mailbox<>(LoopEvent.class, 100, new WakeSignal());
-        LogWriter writer = new LogWriter(log, loop, () -> {}, room -> {});
+        LogWriter writer = new LogWriter(log, loop, () -> {}, room -> {}, Runnable::run);
         log.whileForcing = () -> {
             // bounded, so that a writer that waits for the end of the load fails instead of hanging
             if (last < 1000) {
@@ -78,7 +78,7 @@ class LogWriterTest {
                 },
                 loop,
                 () -> requestedAt.add(last),
-                room -> {});
+                room -> {}, Runnable::run);
         for (long turn = 1; turn <= 5; turn++) {
             writer.tasks().offer(batch());
             writer.doWork(turn);
@@ -120,7 +120,7 @@ class LogWriterTest {
                 log,
                 new Mailbox<>(LoopEvent.class, 100, new WakeSignal()),
                 () -> {},
-                room -> told.add(String.valueOf(room)));
+                room -> told.add(String.valueOf(room)), Runnable::run);
         long second = 1_000_000_000L;
         writer.tasks().offer(new LogTask.Open(() -> batch().writes(), () -> told.add("begun")));
         for (long turn = 1; turn <= 5; turn++) {

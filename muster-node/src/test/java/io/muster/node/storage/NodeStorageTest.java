@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -85,14 +86,14 @@ class NodeStorageTest {
     void joiningNodeWritesNoInitialLogEntryForGroupsThatTheClusterAlreadyHas() {
         MusterConfig config = Cluster.of(directory, 1).config(0);
         NodeStorage.Origin joins = NodeStorage.Origin.joining(new ClusterId(1, 2));
-        NodeStorage first = NodeStorage.open(config, joins, List.of(1, 2), NodeEnvironment.REAL, Storage.STANDARD);
+        NodeStorage first = NodeStorage.open(config, joins, List.of(1, 2), Set.of(), NodeEnvironment.REAL, Storage.STANDARD);
         Payload members = InitialVoters.of(List.of("n1", "n7")).first().payload();
         // The leader of the first group has already sent its first entry.
         first.log().write(List.of(new Write.Append(1, 2, List.of(new Entry(1, 1, EntryKind.CONFIG, members)))));
         first.log().force();
         first.close();
 
-        NodeStorage again = NodeStorage.open(config, joins, List.of(1, 2, 3), NodeEnvironment.REAL, Storage.STANDARD);
+        NodeStorage again = NodeStorage.open(config, joins, List.of(1, 2, 3), Set.of(), NodeEnvironment.REAL, Storage.STANDARD);
         assertEquals(0, again.restored(2).terms().lastIndex());
         assertEquals(0, again.restored(3).terms().lastIndex(), "these may be the members of long ago");
         long data = again.metadata().metadata().directoryId();
@@ -112,13 +113,13 @@ class NodeStorageTest {
         again.close();
 
         NodeStorage third =
-                NodeStorage.open(config, joins, List.of(1, 2, 3, 4), NodeEnvironment.REAL, Storage.STANDARD);
+                NodeStorage.open(config, joins, List.of(1, 2, 3, 4), Set.of(), NodeEnvironment.REAL, Storage.STANDARD);
         assertEquals(0, third.restored(4).terms().lastIndex(), "the first group has not committed that");
         third.log().write(List.of(new Write.SaveHardState(1, 5, new HardState(1, 0, 2))));
         third.log().force();
         third.close();
 
-        NodeStorage last = NodeStorage.open(config, joins, List.of(1, 2, 3, 5), NodeEnvironment.REAL, Storage.STANDARD);
+        NodeStorage last = NodeStorage.open(config, joins, List.of(1, 2, 3, 5), Set.of(), NodeEnvironment.REAL, Storage.STANDARD);
         assertEquals(members, last.restored(5).configs().getFirst().payload(), "the application has it only since now");
         last.close();
     }
@@ -127,7 +128,7 @@ class NodeStorageTest {
     void unreadableIdentityFileIsReportedAsAStorageFailure() {
         MusterConfig config = Cluster.of(directory, 1).config(0);
         NodeStorage.Origin initialVoters = NodeStorage.Origin.bootstrapping(InitialVoters.of(List.of("n1")), "muster");
-        NodeStorage.open(config, initialVoters, List.of(1), NodeEnvironment.REAL, Storage.STANDARD)
+        NodeStorage.open(config, initialVoters, List.of(1), Set.of(), NodeEnvironment.REAL, Storage.STANDARD)
                 .close();
         for (int opens = 0; opens < 2; opens++) {
             int good = opens;
@@ -139,7 +140,7 @@ class NodeStorageTest {
             };
             StorageException refused = assertThrows(
                     StorageException.class,
-                    () -> NodeStorage.open(config, initialVoters, List.of(1), failing, Storage.STANDARD));
+                    () -> NodeStorage.open(config, initialVoters, List.of(1), Set.of(), failing, Storage.STANDARD));
             assertEquals(StorageException.Reason.FAILED, refused.reason());
             String message = String.valueOf(refused.getMessage());
             assertTrue(message.contains("node.id at offset 0") && message.contains("input/output error"), message);

@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -175,7 +176,7 @@ class SupersededLogsTest {
         NodeStorage storage = NodeStorage.open(
                 config(member, data(member), false),
                 NodeStorage.Origin.joining(ClusterId.UNKNOWN),
-                List.of(GroupIds.idOf("other")),
+                List.of(GroupIds.idOf("other")), Set.of(),
                 NodeEnvironment.REAL,
                 Storage.STANDARD);
         try {

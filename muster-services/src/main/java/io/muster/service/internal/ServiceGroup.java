@@ -64,11 +64,6 @@ public final class ServiceGroup<C, R> {
         this.defaults = WriteOptions.of(node.config().calls().writeTimeout());
     }
 
-    /** Returns the command level that this replica has reached. */
-    public int level() {
-        return state.appliedLevel();
-    }
-
     /** Returns whether this node has no replica, so that only a named query can read the group. */
     public boolean onClient() {
         return client;

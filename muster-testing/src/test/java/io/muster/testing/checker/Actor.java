@@ -43,9 +43,9 @@ final class Actor extends ReplicaNodeView {
                 key,
                 GROUP,
                 Membership.ofVoters(LongStream.rangeClosed(1, voters).toArray()),
-                new ElectionTiming(10, ELECTION, 50, BINDING, LEASE),
+                new ElectionTiming(10, ELECTION, 50, 1, BINDING, LEASE),
                 ReplicationLimits.DEFAULT,
-                key);
+                key, false);
         this.members = config.members();
         is(Role.FOLLOWER, 0, 0, 0);
         checkers.started(this);

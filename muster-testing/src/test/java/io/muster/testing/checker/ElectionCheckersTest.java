@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that each election checker detects its violation and accepts correct behaviour. */
 class ElectionCheckersTest {
     private static Message.Vote vote(long from, long to, long term, boolean pre, long round, EntryId last) {
-        return new Message.Vote(GROUP, from, to, term, pre, round, last);
+        return new Message.Vote(GROUP, from, to, term, pre, round, last, false);
     }
 
     private static Message.VoteReply reply(long from, long to, long term, boolean pre, long round, boolean granted) {
@@ -25,7 +25,7 @@ class ElectionCheckersTest {
     }
 
     private static Message.Heartbeat beat(long from, long to, long term) {
-        return new Message.Heartbeat(GROUP, from, to, term, 1, 0, 0);
+        return new Message.Heartbeat(GROUP, from, to, term, 1, 0, 0, false, false);
     }
 
     private static Actor node(Checker checker, int voters) {

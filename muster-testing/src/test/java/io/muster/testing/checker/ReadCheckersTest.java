@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that each read checker detects its violation and accepts correct behaviour. */
 class ReadCheckersTest {
     private static Message.Heartbeat beat(long to, long term, long round) {
-        return new Message.Heartbeat(GROUP, 1, to, term, round, 0, 0);
+        return new Message.Heartbeat(GROUP, 1, to, term, round, 0, 0, false, false);
     }
 
     private static Message.ReadIndexReply grant(long from, long to, long term, long read, long index) {
@@ -23,7 +23,7 @@ class ReadCheckersTest {
     }
 
     private static Message.ReadIndex question(long from, long term, long read) {
-        return new Message.ReadIndex(GROUP, from, 1, term, read);
+        return new Message.ReadIndex(GROUP, from, 1, term, read, false);
     }
 
     @Test
@@ -57,7 +57,7 @@ class ReadCheckersTest {
     @Tag("RD2")
     void detectsAReadAnsweredBeforeAMajorityReceivedAHeartbeatSentAfterTheRead() {
         Cluster cluster = new Cluster();
-        cluster.leader.says(beat(2, 2, 5)).gets(new Input.ReadAsked(70)).says(beat(2, 2, 6));
+        cluster.leader.says(beat(2, 2, 5)).gets(new Input.ReadAsked(70, false)).says(beat(2, 2, 6));
         breaks("RD2", () -> cluster.checkers.answering(cluster.leader, 70, 0));
         cluster.follower.gets(beat(2, 2, 5));
         breaks("RD2", () -> cluster.checkers.answering(cluster.leader, 70, 0));
@@ -69,11 +69,11 @@ class ReadCheckersTest {
     @Tag("RD2")
     void detectsAReadConfirmedByAHeartbeatRoundOfAnotherTerm() {
         Cluster cluster = new Cluster();
-        cluster.leader.gets(new Input.ReadAsked(70)).says(beat(2, 2, 6));
+        cluster.leader.gets(new Input.ReadAsked(70, false)).says(beat(2, 2, 6));
         cluster.follower.is(Role.FOLLOWER, 3, 0, 0).gets(beat(2, 2, 6));
         breaks("RD2", () -> cluster.checkers.answering(cluster.leader, 70, 0));
         Cluster again = new Cluster();
-        again.leader.gets(new Input.ReadAsked(71)).says(beat(2, 2, 6));
+        again.leader.gets(new Input.ReadAsked(71, false)).says(beat(2, 2, 6));
         again.follower.gets(beat(2, 2, 6));
         again.leader.is(Role.LEADER, 4, 1, 0);
         breaks("RD2", () -> again.checkers.answering(again.leader, 71, 0));
@@ -83,7 +83,7 @@ class ReadCheckersTest {
     @Tag("RD2")
     void detectsAReadIndexGrantedToAFollowerBeforeANewHeartbeatReachedAMajority() {
         Cluster cluster = new Cluster();
-        cluster.follower.gets(new Input.ReadAsked(80));
+        cluster.follower.gets(new Input.ReadAsked(80, false));
         cluster.leader.says(beat(2, 2, 5)).gets(question(2, 2, 80)).says(beat(2, 2, 6));
         cluster.follower.gets(beat(2, 2, 5));
         breaks("RD2", () -> cluster.leader.says(grant(1, 2, 2, 80, 0)));
@@ -99,10 +99,10 @@ class ReadCheckersTest {
     void aSoleVoterMayServeALinearizableReadWithoutAHeartbeatRound() {
         Checkers checkers = Actor.only(new ReadIndexFresh(new CommittedLog()));
         Actor alone = new Actor(checkers, 1, 1).is(Role.LEADER, 1, 1, 0);
-        alone.gets(new Input.ReadAsked(70));
+        alone.gets(new Input.ReadAsked(70, false));
         checkers.answering(alone, 70, 0);
         Cluster three = new Cluster();
-        three.leader.gets(new Input.ReadAsked(70));
+        three.leader.gets(new Input.ReadAsked(70, false));
         breaks("RD2", () -> three.checkers.answering(three.leader, 70, 0));
     }
 
@@ -110,18 +110,18 @@ class ReadCheckersTest {
     @Tag("RD2")
     void detectsAReusedReadId() {
         Cluster cluster = new Cluster();
-        cluster.follower.gets(new Input.ReadAsked(80)).gets(new Input.ReadAsked(81));
-        breaks("RD2", () -> cluster.follower.gets(new Input.ReadAsked(80)));
-        breaks("RD2", () -> cluster.leader.gets(new Input.ReadAsked(81)));
+        cluster.follower.gets(new Input.ReadAsked(80, false)).gets(new Input.ReadAsked(81, false));
+        breaks("RD2", () -> cluster.follower.gets(new Input.ReadAsked(80, false)));
+        breaks("RD2", () -> cluster.leader.gets(new Input.ReadAsked(81, false)));
     }
 
     @Test
     @Tag("RD2")
     void detectsAReadIndexBelowAnEntryCommittedBeforeTheRead() {
         Cluster cluster = new Cluster();
-        cluster.follower.gets(new Input.ReadAsked(80));
+        cluster.follower.gets(new Input.ReadAsked(80, false));
         cluster.commits();
-        cluster.follower.gets(new Input.ReadAsked(81));
+        cluster.follower.gets(new Input.ReadAsked(81, false));
         cluster.checkers.answering(cluster.follower, 80, 0);
         breaks("RD2", () -> cluster.checkers.answering(cluster.follower, 81, 0));
         cluster.checkers.answering(cluster.follower, 81, 1);
@@ -214,11 +214,11 @@ class ReadCheckersTest {
         Checkers checkers = Actor.only(new KnownBeforeRead());
         Actor node = new Actor(checkers, 1, 3);
         breaks("RD6", () -> checkers.reading(node, 0, 9));
-        node.gets(new Input.ReadAsked(Long.MAX_VALUE)).gets(new Input.ReadAsked(Long.MIN_VALUE));
+        node.gets(new Input.ReadAsked(Long.MAX_VALUE, false)).gets(new Input.ReadAsked(Long.MIN_VALUE, false));
         checkers.answering(node, Long.MAX_VALUE, 5);
         checkers.reading(node, 5, 9);
         breaks("RD6", () -> checkers.reading(node, 6, 9));
-        node.restarts().gets(new Input.ReadAsked(100));
+        node.restarts().gets(new Input.ReadAsked(100, false));
         // Replies to the previous incarnation.
         checkers.answering(node, Long.MIN_VALUE, 9);
         checkers.answering(node, 99, 9);
@@ -234,7 +234,7 @@ class ReadCheckersTest {
         Actor node = new Actor(checkers, 1, 3).is(Role.FOLLOWER, 2, 1, 0);
         checkers.known(node, Consistency.LOCAL);
         breaks("RD6", () -> checkers.known(node, Consistency.SESSION));
-        node.gets(new Input.ReadAsked(100));
+        node.gets(new Input.ReadAsked(100, false));
         checkers.answering(node, 100, 0);
         checkers.known(node, Consistency.SESSION);
         Actor leader = new Actor(checkers, 2, 3).appends(2, true).is(Role.LEADER, 2, 2, 1);

@@ -146,7 +146,7 @@ class SafetyCheckersTest {
     @Test
     void detectsAFollowerCommittingAnEntryThatItHasNotMatchedWithItsLeader() {
         List<Actor> nodes = three(new ArrayList<>(), new FollowerCommit());
-        Message beat = new Message.Heartbeat(GROUP, 1, 2, 1, 1, 1, 0);
+        Message beat = new Message.Heartbeat(GROUP, 1, 2, 1, 1, 1, 0, false, false);
         Actor compared = nodes.get(1).is(Role.FOLLOWER, 1, 1, 0);
         Message append = new Message.Append(
                 GROUP, 1, 2, 1, 1, EntryId.ZERO, 0, List.of(new Entry(1, 1, EntryKind.NOOP, Payload.EMPTY)));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the checkers of state digests, misaddressed and stale events, and in-flight counters. */
 class StateCheckersTest {
     private static Message.Heartbeat beat(int group, long from, long to, long term) {
-        return new Message.Heartbeat(group, from, to, term, 1, 0, 0);
+        return new Message.Heartbeat(group, from, to, term, 1, 0, 0, false, false);
     }
 
     @Test
@@ -150,7 +150,7 @@ class StateCheckersTest {
                 new Message.AppendReply(GROUP, 3, 1, 3, 1, true, 9, EntryId.ZERO),
                 new Message.HeartbeatReply(GROUP, 3, 1, 3, 1, 0, 0),
                 new Message.VoteReply(GROUP, 3, 1, 3, false, 1, true),
-                new Message.ReadIndex(GROUP, 3, 1, 3, 1),
+                new Message.ReadIndex(GROUP, 3, 1, 3, 1, false),
                 new Message.ReadIndexReply(GROUP, 3, 1, 3, 1, true, 9))) {
             lively().gets(late);
             breaks("S23", () -> lively().gets(late, status(Role.FOLLOWER, 4, 3, 0)));

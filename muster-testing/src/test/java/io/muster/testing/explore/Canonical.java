@@ -19,10 +19,10 @@ final class Canonical {
         }
         if (message instanceof Message.Vote vote) {
             return new Message.Vote(
-                    vote.group(), vote.from(), vote.to(), vote.term(), vote.pre(), vote.term(), vote.last());
+                    vote.group(), vote.from(), vote.to(), vote.term(), vote.pre(), vote.term(), vote.last(), false);
         }
         if (message instanceof Message.Heartbeat beat) {
-            return new Message.Heartbeat(beat.group(), beat.from(), beat.to(), beat.term(), 1, beat.commit(), 0);
+            return new Message.Heartbeat(beat.group(), beat.from(), beat.to(), beat.term(), 1, beat.commit(), 0, false, false);
         }
         if (message instanceof Message.Append append) {
             EntryId prev = append.prev();

@@ -36,7 +36,7 @@ enum Faults implements Fault {
                             vote.term(),
                             vote.pre(),
                             vote.round(),
-                            new EntryId(vote.last().index(), Integer.MAX_VALUE))
+                            new EntryId(vote.last().index(), Integer.MAX_VALUE), false)
                     : message;
         }
     },

@@ -74,7 +74,7 @@ final class Specimen extends ReplicaNodeView {
                 Membership.ofVoters(LongStream.rangeClosed(1, scope.nodes()).toArray()),
                 TIMING,
                 LIMITS,
-                key);
+                key, false);
         replica = new Replica(config, Restored.empty());
         reset(replica.status());
         begin();

@@ -204,7 +204,7 @@ enum Verb {
             long witness = words.option("witness", 0);
             long seed = words.option("seed", 1);
             int lease = (int) words.option("lease", 0);
-            ElectionTiming timing = new ElectionTiming(3, 10, 5, lease == 0 ? 0 : lease + 1, lease);
+            ElectionTiming timing = new ElectionTiming(3, 10, 5, 1, lease == 0 ? 0 : lease + 1, lease);
             boolean fast = choice(words, "disk", "slow", "fast").equals("fast");
             boolean now = choice(words, "apply", "now", "later").equals("now");
             world.found(

@@ -21,10 +21,6 @@ public sealed interface BeanMethod {
     /** Returns the invoker of the method. */
     Invoker invoker();
 
-    /** Returns the method's own timeout, or null for the configured default. */
-    @Nullable
-    Duration timeout();
-
     /** Returns the codec of the result, or of the value of a returned stage; null for {@code void}. */
     @Nullable
     TypeCodec<Object> result();

@@ -233,7 +233,7 @@ class BeanStateTest {
     }
 
     private static ReplicatedState loaded(byte[] bytes, Replica replica) throws IOException {
-        return ReplicatedState.load("default", replica.machine(), ApplyLimits.DEFAULT, new ByteArrayInputStream(bytes));
+        return new ReplicatedState("default", replica.machine(), ApplyLimits.DEFAULT).load(new ByteArrayInputStream(bytes));
     }
 
     @ParameterizedTest

@@ -37,11 +37,6 @@ public record SqlOperation(
 
     private static final int HEADER_BYTES = 1 + 4 * Long.BYTES;
 
-    /** Creates an operation that records no owner. */
-    SqlOperation(long method, long input, long code, long recovery, Mode mode) {
-        this(method, input, code, recovery, mode, null);
-    }
-
     /** How an operation is compared with a recorded one. */
     public enum Mode {
         /** The input may differ between attempts, as long as no recovery lies between them. */

@@ -30,20 +30,10 @@ public interface SqlSteps {
             @Nullable SqlOperation operation,
             boolean transactional,
             @Nullable Rewind rewind) {
-        /** Creates a step that is not compared with the executions that a recovery has lost. */
-        public Step(
-                String shard,
-                long token,
-                String key,
-                Duration timeout,
-                @Nullable SqlOperation operation,
-                boolean transactional) {
-            this(shard, token, key, timeout, operation, transactional, null);
-        }
 
         /** Creates a step whose key alone identifies it. */
         public Step(String shard, long token, String key, Duration timeout) {
-            this(shard, token, key, timeout, null, false);
+            this(shard, token, key, timeout, null, false, null);
         }
     }
 

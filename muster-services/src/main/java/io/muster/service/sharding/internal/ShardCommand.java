@@ -19,11 +19,7 @@ sealed interface ShardCommand {
             long term,
             int shards,
             long maxBytes,
-            @Added(level = Levels.EVICTION) boolean keepsResults) implements ShardCommand {
-        Begin(long term, int shards, long maxBytes) {
-            this(term, shards, maxBytes, false);
-        }
-    }
+            @Added(level = Levels.EVICTION) boolean keepsResults) implements ShardCommand {}
 
     /** Raises the shard to a command level, which every member supports. Later entries are applied at that level. */
     record Upgrade(

@@ -178,7 +178,7 @@ class MariaDbStepsTest extends JdbcStepsTest {
         container.answer = () -> {
             throw new IOException("no answer");
         };
-        SqlSteps.Step step = new SqlSteps.Step("shard", 1, "a", LONG, null, true);
+        SqlSteps.Step step = new SqlSteps.Step("shard", 1, "a", LONG, null, true, null);
         assertEquals(new SqlSteps.Committed(ONE), node.run(step, JdbcStepsTest::book));
         assertEquals(new SqlSteps.Committed(ONE), node.run(step, JdbcStepsTest::book));
         assertEquals(1, rows("ledger"));
@@ -217,7 +217,7 @@ class MariaDbStepsTest extends JdbcStepsTest {
         shared.use(container);
         container.flush = () -> slow.run(container.enlisting().getConnection());
         SqlSteps.Result result = node(container.enlisting(), shared)
-                .run(new SqlSteps.Step("shard", 1, "a", LONG, null, true), JdbcStepsTest::book);
+                .run(new SqlSteps.Step("shard", 1, "a", LONG, null, true, null), JdbcStepsTest::book);
         assertInstanceOf(SqlSteps.Failed.class, result);
     }
 }

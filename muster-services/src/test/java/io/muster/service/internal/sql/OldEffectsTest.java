@@ -84,7 +84,7 @@ class OldEffectsTest {
 
     private SqlSteps.Result run(long token, String key, String method, Mode mode, Bytes outcome) {
         SqlOperation operation =
-                new SqlOperation(SqlOperation.digest(method), SqlOperation.digest("input"), 3, 0, mode);
+                new SqlOperation(SqlOperation.digest(method), SqlOperation.digest("input"), 3, 0, mode, null);
         return run(token, key, operation, outcome);
     }
 
@@ -96,6 +96,6 @@ class OldEffectsTest {
 
     private SqlSteps.Result run(long token, String key, SqlOperation operation, Bytes outcome) {
         return steps.run(
-                new SqlSteps.Step("shard", token, key, JdbcStepsTest.LONG, operation, false), connection -> outcome);
+                new SqlSteps.Step("shard", token, key, JdbcStepsTest.LONG, operation, false, null), connection -> outcome);
     }
 }

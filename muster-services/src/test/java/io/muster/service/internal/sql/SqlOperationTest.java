@@ -14,7 +14,7 @@ class SqlOperationTest {
     private static final Bytes OUTCOME = Bytes.of(new byte[] {1, 2});
     private static final SqlSteps.Result ACCEPTED = new SqlSteps.Committed(OUTCOME);
     private static final long RECOVERY = 1_800_000_000;
-    private static final SqlOperation WRITER = new SqlOperation(1, 2, 3, 0, Mode.CHECKED);
+    private static final SqlOperation WRITER = new SqlOperation(1, 2, 3, 0, Mode.CHECKED, null);
 
     private static SqlSteps.Result readBy(SqlOperation reader) {
         return reader.outcomeIn(new EffectTables.Effect(WRITER.stored(OUTCOME), 0), "key");
@@ -22,22 +22,22 @@ class SqlOperationTest {
 
     @Test
     void anOutcomeServesOnlyTheSameMethodWithTheSameInput() {
-        assertEquals(ACCEPTED, readBy(new SqlOperation(1, 2, 3, RECOVERY, Mode.CHECKED)));
-        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(9, 2, 3, 0, Mode.CHECKED)));
-        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 3, 0, Mode.CHECKED)));
+        assertEquals(ACCEPTED, readBy(new SqlOperation(1, 2, 3, RECOVERY, Mode.CHECKED, null)));
+        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(9, 2, 3, 0, Mode.CHECKED, null)));
+        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 3, 0, Mode.CHECKED, null)));
     }
 
     @Test
     void changedCodeAndUncheckedArgumentsExcuseAnotherInputUnlessARecoveryLiesBetween() {
-        assertEquals(ACCEPTED, readBy(new SqlOperation(1, 9, 4, 0, Mode.CHECKED)));
-        assertEquals(ACCEPTED, readBy(new SqlOperation(1, 9, 3, 0, Mode.UNCHECKED_INPUT)));
-        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 4, RECOVERY, Mode.CHECKED)));
-        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 3, RECOVERY, Mode.UNCHECKED_INPUT)));
+        assertEquals(ACCEPTED, readBy(new SqlOperation(1, 9, 4, 0, Mode.CHECKED, null)));
+        assertEquals(ACCEPTED, readBy(new SqlOperation(1, 9, 3, 0, Mode.UNCHECKED_INPUT, null)));
+        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 4, RECOVERY, Mode.CHECKED, null)));
+        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 3, RECOVERY, Mode.UNCHECKED_INPUT, null)));
     }
 
     @Test
     void aRowOfLevel1HasNoHeaderAndCountsOnlyIfItIsNewerThanTheRecovery() {
-        SqlOperation level1 = new SqlOperation(1, 2, 3, RECOVERY, Mode.CHECKED);
+        SqlOperation level1 = new SqlOperation(1, 2, 3, RECOVERY, Mode.CHECKED, null);
         assertEquals(ACCEPTED, level1.outcomeIn(new EffectTables.Effect(OUTCOME, RECOVERY * 1000), "key"));
         assertInstanceOf(
                 SqlSteps.Foreign.class, level1.outcomeIn(new EffectTables.Effect(OUTCOME, RECOVERY * 1000 - 1), "key"));
@@ -57,7 +57,7 @@ class SqlOperationTest {
 
     @Test
     void onlyARowOfAnEarlierRecoveryIsAhead() {
-        Bytes later = new SqlOperation(1, 2, 3, RECOVERY, Mode.CHECKED).stored(OUTCOME);
+        Bytes later = new SqlOperation(1, 2, 3, RECOVERY, Mode.CHECKED, null).stored(OUTCOME);
         assertFalse(SqlOperation.precedes(new EffectTables.Effect(later, 0), RECOVERY));
         assertTrue(SqlOperation.precedes(new EffectTables.Effect(later, 0), RECOVERY + 1));
     }

@@ -37,7 +37,7 @@ class TransactionalStepsTest {
     }
 
     private SqlSteps.Result run(Duration timeout, SqlSteps.Work work) {
-        SqlSteps.Result result = steps.run(new SqlSteps.Step("shard", 1, "a", timeout, null, true), work);
+        SqlSteps.Result result = steps.run(new SqlSteps.Step("shard", 1, "a", timeout, null, true, null), work);
         assertFalse(container.active());
         return result;
     }

@@ -34,7 +34,7 @@ class BeanExportsTest {
     private long now;
     private final Notes notes = new Notes();
     private final StateObject bean =
-            new StateObject("Notes", ObjectState.find(new Codecs(), Notes.class, field -> true, ""), notes);
+            new StateObject("Notes", ObjectState.find(new Codecs(), Notes.class, field -> true, ""), notes, List::of);
     private final Path directory;
     private final BeanExports exports;
 

@@ -19,7 +19,7 @@ public final class AppliedShard<P extends PartLogic<C, R>, C, R> {
     public AppliedShard(ShardPart<P, C, R> part) {
         this.part = part;
         this.state = new ShardState(new ShardId(ShardId.DEFAULT_GROUP, 0), List.of(part));
-        state.apply(new ShardCommand.Begin(1, 1, 0), LogEntry.at(0));
+        state.apply(new ShardCommand.Begin(1, 1, 0, false), LogEntry.at(0));
     }
 
     /** Raises the shard to the newest command level. */

@@ -51,7 +51,7 @@ class EntityApplyCostTest {
 
     private String enqueue(int entity, long millis) {
         Address to = new Address("sum", "sum-" + entity);
-        InboxCommand.Call call = new InboxCommand.Call(to, "add", VALUE, List.of(), Replies.BRIEFLY);
+        InboxCommand.Call call = new InboxCommand.Call(to, "add", VALUE, List.of(), Replies.BRIEFLY, null);
         return apply(new InboxCommand.Enqueue("", call, 0, 0), millis).id();
     }
 

@@ -41,9 +41,9 @@ class ShardStateTest {
 
     @Test
     void aCommandWithTheTokenOfAFormerLeaderIsRefused() {
-        target.apply(new ShardCommand.Begin(1, 2, 0), ENTRY);
+        target.apply(new ShardCommand.Begin(1, 2, 0, false), ENTRY);
         long former = target.token();
-        target.apply(new ShardCommand.Begin(2, 2, 0), SECOND_TERM);
+        target.apply(new ShardCommand.Begin(2, 2, 0, false), SECOND_TERM);
 
         assertEquals(new ShardReply.Stale(), target.apply(run(former, new Command.Add(1)), SECOND_TERM));
         target.apply(run(target.token(), new Command.Add(2)), SECOND_TERM);
@@ -52,10 +52,10 @@ class ShardStateTest {
 
     @Test
     void aFormerLeaderCannotDrawATokenThroughItsSuccessor() {
-        target.apply(new ShardCommand.Begin(2, 2, 0), SECOND_TERM);
+        target.apply(new ShardCommand.Begin(2, 2, 0, false), SECOND_TERM);
         long token = target.token();
 
-        assertEquals(new ShardReply.Stale(), target.apply(new ShardCommand.Begin(1, 2, 0), SECOND_TERM));
+        assertEquals(new ShardReply.Stale(), target.apply(new ShardCommand.Begin(1, 2, 0, false), SECOND_TERM));
         assertEquals(token, target.token());
     }
 

@@ -28,10 +28,6 @@ public sealed interface InboxCommand {
             List<Address> callers,
             long keepReply,
             @Added(level = Levels.JOBS_AND_RETRIES) CallContexts.@Nullable Values context) {
-        /** Creates a call without context. */
-        public Call(Address to, String method, Bytes arguments, List<Address> callers, long keepReply) {
-            this(to, method, arguments, callers, keepReply, null);
-        }
 
         /** Returns a copy of this call with {@code keep} as its {@code keepReply} and {@code values} as its context. */
         public Call with(long keep, CallContexts.@Nullable Values values) {

@@ -21,7 +21,7 @@ class InboxesTest {
     private final Inboxes inboxes = shard.logic();
 
     private String enqueue(long delay, long keepReply) {
-        InboxCommand.Call call = new InboxCommand.Call(ACCOUNT, "deposit", Bytes.EMPTY, List.of(), keepReply);
+        InboxCommand.Call call = new InboxCommand.Call(ACCOUNT, "deposit", Bytes.EMPTY, List.of(), keepReply, null);
         return shard.apply(new InboxCommand.Enqueue("", call, delay, 0), 0).id();
     }
 

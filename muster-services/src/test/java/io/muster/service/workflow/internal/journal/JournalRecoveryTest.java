@@ -35,7 +35,7 @@ class JournalRecoveryTest {
     private final JournalTables tables = shard.logic().tables();
 
     private void startParent() {
-        shard.apply(new JournalCommand.Start(PARENT, SPEC, 1, null), 0);
+        shard.apply(new JournalCommand.Start(PARENT, SPEC, 1, null, null), 0);
     }
 
     private long serial(RunKey key) {
@@ -56,11 +56,11 @@ class JournalRecoveryTest {
 
     /** Starts the child as the parent had done in entries that it has lost. */
     private void startChildOfLostEntries(long parentSerial) {
-        shard.apply(new JournalCommand.Start(child(), SPEC, INPUT, new Origin.Parent(SHARD, parentSerial, 0, 0)), 0);
+        shard.apply(new JournalCommand.Start(child(), SPEC, INPUT, new Origin.Parent(SHARD, parentSerial, 0, 0), null), 0);
     }
 
     private void completeChild() {
-        advance(child(), new JournalCommand.End(WorkflowState.COMPLETED, VALUE, "", null));
+        advance(child(), new JournalCommand.End(WorkflowState.COMPLETED, VALUE, "", null, false, null));
     }
 
     private Slot step() {
@@ -125,7 +125,7 @@ class JournalRecoveryTest {
         shard.recover();
         assertFalse(step().done());
         RunKey later = new RunKey("parent", "later");
-        shard.apply(new JournalCommand.Start(later, SPEC, 1, null), 0);
+        shard.apply(new JournalCommand.Start(later, SPEC, 1, null, null), 0);
         assertTrue(serial(later) > 1L << 30);
     }
 
@@ -134,9 +134,9 @@ class JournalRecoveryTest {
         startParent();
         Bytes large = Bytes.of(new byte[250_000]);
         for (int slot = 0; slot < 270; slot++) {
-            advance(PARENT, new JournalCommand.Attempted(slot, "fetch", 1, large, null, -1, null));
+            advance(PARENT, new JournalCommand.Attempted(slot, "fetch", 1, large, null, -1, null, null));
         }
-        advance(PARENT, new JournalCommand.End(WorkflowState.COMPLETED, VALUE, "", null));
+        advance(PARENT, new JournalCommand.End(WorkflowState.COMPLETED, VALUE, "", null, false, null));
         JournalTables.Copy closed = tables.copy(PARENT);
         assertEquals(
                 List.of(VALUE, 0),

@@ -46,11 +46,6 @@ public sealed interface JournalCommand {
             return new Start(key, spec, inputHash, parent, launch, earlier.firstOfNext(level));
         }
 
-        /** Creates a start without options. */
-        public Start(RunKey key, Origin.Spec spec, long inputHash, Origin.@Nullable Parent parent) {
-            this(key, spec, inputHash, parent, null);
-        }
-
         boolean moves() {
             return launch != null && launch.moves();
         }
@@ -88,17 +83,6 @@ public sealed interface JournalCommand {
             @Added(level = Levels.MOVED_JOBS) boolean moves) {
         private static final Launch PLAIN = of(Extras.Given.NONE);
 
-        /** Creates options that leave an open execution alone. */
-        public Launch(
-                Extras.Given given,
-                long delay,
-                long timeLimit,
-                StartOptions.IfClosed ifClosed,
-                JournalTables.@Nullable Signal signal,
-                long notBefore) {
-            this(given, delay, timeLimit, ifClosed, signal, notBefore, false);
-        }
-
         /** Returns these options for the start that reschedules a job. */
         public Launch moving() {
             return new Launch(given, delay, timeLimit, ifClosed, signal, notBefore, true);
@@ -111,7 +95,7 @@ public sealed interface JournalCommand {
 
         /** Returns options that only carry {@code given}: no delay, time limit or signal. */
         public static Launch of(Extras.Given given) {
-            return new Launch(given, 0, 0, StartOptions.IfClosed.KEEP, null, 0);
+            return new Launch(given, 0, 0, StartOptions.IfClosed.KEEP, null, 0, false);
         }
 
         /**
@@ -139,7 +123,7 @@ public sealed interface JournalCommand {
                     options.timeLimit(),
                     options.ifClosed(),
                     signal == null ? null : new JournalTables.Signal(signal.name(), signal.value()),
-                    options.startAt());
+                    options.startAt(), false);
             return launch.equals(PLAIN) ? null : launch;
         }
     }
@@ -282,19 +266,10 @@ public sealed interface JournalCommand {
 
             @Added(level = Levels.PURE_STEPS) @Nullable PureSteps before)
             implements JournalCommand {
-        /** Creates a command without pure steps. */
-        public Advance(
-                long serial,
-                @Nullable String status,
-                Progress progress,
-                boolean compensating,
-                @Nullable Remarks remarks) {
-            this(serial, status, progress, compensating, remarks, null);
-        }
 
         /** Creates a command in the form of command level 1. */
         public Advance(long serial, @Nullable String status, Progress progress) {
-            this(serial, status, progress, false, null);
+            this(serial, status, progress, false, null, null);
         }
     }
 
@@ -341,7 +316,7 @@ public sealed interface JournalCommand {
                                     attempt.fault().type(),
                                     Names.shown(attempt.fault().message(), 100)),
                             attempt.retryAfter(),
-                            null);
+                            null, null);
                 case Progress other -> other;
             };
         }
@@ -362,22 +337,11 @@ public sealed interface JournalCommand {
             @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
             Timing timing)
             implements Progress {
-        /** Creates an outcome without its timing. */
-        public Attempted(
-                int slot,
-                String name,
-                int attempt,
-                Bytes result,
-                @Nullable Fault fault,
-                long retryAfter,
-                @Nullable RecordedArguments arguments) {
-            this(slot, name, attempt, result, fault, retryAfter, arguments, null);
-        }
 
         @Override
         public Progress withoutDetails() {
             return new Attempted(
-                    slot, name, attempt, result, fault == null ? null : fault.withoutDetails(), retryAfter, null);
+                    slot, name, attempt, result, fault == null ? null : fault.withoutDetails(), retryAfter, null, null);
         }
     }
 
@@ -501,10 +465,6 @@ public sealed interface JournalCommand {
             @Added(level = Levels.TIME_OF_DAY) boolean rejected,
             @Added(level = Levels.FAILURE_JOBS) @Nullable FailureJob then)
             implements Progress {
-        /** Creates an end that is no rejection. */
-        public End(WorkflowState state, Bytes result, String failure, @Nullable Fault fault) {
-            this(state, result, failure, fault, false, null);
-        }
 
         @Override
         public Progress withoutDetails() {

@@ -71,11 +71,6 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                 declared -> new JournalState(declared, store, schedules, outcomes));
     }
 
-    /** Returns the command level of the shard. */
-    public int level() {
-        return level.getAsInt();
-    }
-
     /** Returns the tables. Only apply may change them. */
     public JournalTables tables() {
         return tables;

@@ -38,19 +38,7 @@ public record StepTrace(
 
     /** Creates the trace of a step that has not waited and has kept no key. */
     public StepTrace(long started, @Nullable String node, int round, @Nullable Failures earlier) {
-        this(started, node, round, earlier, 0, null, false);
-    }
-
-    /** Creates the trace of a step without a failed attempt. */
-    StepTrace(
-            long started,
-            @Nullable String node,
-            int round,
-            @Nullable Failures earlier,
-            long queued,
-            @Nullable String key,
-            boolean succeededBefore) {
-        this(started, node, round, earlier, queued, key, succeededBefore, 0);
+        this(started, node, round, earlier, 0, null, false, 0);
     }
 
     StepTrace failedAt(long time) {
@@ -92,7 +80,7 @@ public record StepTrace(
                 kept.isEmpty() ? null : new Failures(List.copyOf(kept)),
                 queued,
                 key,
-                succeededBefore);
+                succeededBefore, 0);
     }
 
     StepTrace setBack(long millis) {

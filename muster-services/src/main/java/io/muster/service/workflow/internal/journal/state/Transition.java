@@ -262,7 +262,7 @@ record Transition(RunEdit run) {
         boolean succeeded = !stands && (was.phase() == Slot.Phase.OK || was.succeededBefore());
         Slot row = run.pending(was.kind(), was.name(), Bytes.EMPTY, step.arguments(), 0)
                 .traced(new StepTrace(
-                        stands ? run.now : 0, null, run.extras.round(), null, 0, former.key(), succeeded));
+                        stands ? run.now : 0, null, run.extras.round(), null, 0, former.key(), succeeded, 0));
         if (stands) {
             run.put(slot, row.withOutcomeOf(was));
         } else if (was.kind() == HistoryEntry.Kind.CHILD) {

@@ -220,7 +220,7 @@ final class ActivityRun {
             } else if (decided.compareAndSet(false, true)) {
                 Fault full = new Fault(Slot.JOURNAL_FULL, "the step has not run");
                 writer.write(new JournalCommand.Attempted(
-                        step.slot(), type.name(), attempt.attempt(), Bytes.EMPTY, full, -1, step.arguments()));
+                        step.slot(), type.name(), attempt.attempt(), Bytes.EMPTY, full, -1, step.arguments(), null));
             }
         } finally {
             progress.end();
@@ -386,7 +386,7 @@ final class ActivityRun {
     private void requireFits(Bytes result) {
         try {
             writer.requireFits(
-                    new JournalCommand.Attempted(step.slot(), type.name(), attempt.attempt(), result, null, -1, null));
+                    new JournalCommand.Attempted(step.slot(), type.name(), attempt.attempt(), result, null, -1, null, null));
         } catch (CommandRejectedException e) {
             throw refused(e);
         }

@@ -383,7 +383,7 @@ public final class JournalWorker implements PartWorker {
         if (ends) {
             String text = "cancelled; no node has its code, so no compensation has run";
             new RunWriter(this, run, null)
-                    .write(new JournalCommand.End(WorkflowState.CANCELLED, Bytes.EMPTY, text, null));
+                    .write(new JournalCommand.End(WorkflowState.CANCELLED, Bytes.EMPTY, text, null, false, null));
         } else {
             letWait(run, stall);
         }

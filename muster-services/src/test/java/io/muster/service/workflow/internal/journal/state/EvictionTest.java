@@ -40,11 +40,11 @@ class EvictionTest {
     }
 
     private JournalReply start(RunKey key, long window, long inputHash) {
-        return shard.apply(new JournalCommand.Start(key, new Origin.Spec(1, DAY, INPUT, window), inputHash, null), now);
+        return shard.apply(new JournalCommand.Start(key, new Origin.Spec(1, DAY, INPUT, window), inputHash, null, null), now);
     }
 
     private RunKey end(RunKey key, WorkflowState state) {
-        var end = new JournalCommand.End(state, Bytes.of(new byte[] {1}), "", null);
+        var end = new JournalCommand.End(state, Bytes.of(new byte[] {1}), "", null, false, null);
         shard.apply(new JournalCommand.Advance(tables.executions.require(key).serial(), null, end), now);
         return key;
     }
@@ -99,7 +99,7 @@ class EvictionTest {
 
     private RunKey retained(String name) {
         RunKey key = new RunKey("report", name);
-        shard.apply(new JournalCommand.Start(key, new Origin.Spec(1, 30 * DAY, INPUT, 0), 7, null), now);
+        shard.apply(new JournalCommand.Start(key, new Origin.Spec(1, 30 * DAY, INPUT, 0), 7, null, null), now);
         return end(key, WorkflowState.COMPLETED);
     }
 
@@ -188,7 +188,7 @@ class EvictionTest {
         shard.upgrade(5);
         RunKey kept = run("a", "kept", 0, WorkflowState.FAILED);
         RunKey brief = new RunKey("a", "brief");
-        shard.apply(new JournalCommand.Start(brief, new Origin.Spec(1, 2 * DAY, INPUT), 7, null), now);
+        shard.apply(new JournalCommand.Start(brief, new Origin.Spec(1, 2 * DAY, INPUT), 7, null, null), now);
         end(brief, WorkflowState.FAILED);
         shard.tick(now + 14 * DAY - 1000);
         shard.reload();
@@ -273,7 +273,7 @@ class EvictionTest {
         var given =
                 new Extras.Given(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, signalKey, null, null);
         var launch = new JournalCommand.Launch(
-                given, 0, 0, StartOptions.IfClosed.REPLACE, new JournalTables.Signal("go", INPUT), 0);
+                given, 0, 0, StartOptions.IfClosed.REPLACE, new JournalTables.Signal("go", INPUT), 0, false);
         return shard.apply(new JournalCommand.Start(key, new Origin.Spec(1, DAY, INPUT), 7, null, launch), now);
     }
 
@@ -368,7 +368,7 @@ class EvictionTest {
         var parent = new Origin.Parent(new ShardId(ShardId.DEFAULT_GROUP, 0), 999, 0, 0);
         List<RunKey> children = List.of(new RunKey("c", "cancelled"), new RunKey("c", "late"), new RunKey("c", "seen"));
         for (RunKey child : children) {
-            shard.apply(new JournalCommand.Start(child, new Origin.Spec(1, DAY, INPUT), 7, parent), now);
+            shard.apply(new JournalCommand.Start(child, new Origin.Spec(1, DAY, INPUT), 7, parent, null), now);
             end(child, child.key().equals("cancelled") ? WorkflowState.CANCELLED : WorkflowState.COMPLETED);
         }
         shard.apply(new JournalCommand.CancelOnce(children.get(1)), now);
@@ -428,7 +428,7 @@ class EvictionTest {
     void anInheritedRunThatIsCancelledBeforeItBeginsLeavesNoAttempt() {
         open();
         RunKey key = new RunKey("a", "k");
-        var delayed = new JournalCommand.Launch(Extras.Given.NONE, MINUTE, 0, StartOptions.IfClosed.KEEP, null, 0);
+        var delayed = new JournalCommand.Launch(Extras.Given.NONE, MINUTE, 0, StartOptions.IfClosed.KEEP, null, 0, false);
         shard.apply(new JournalCommand.Start(key, new Origin.Spec(1, DAY, INPUT), 7, null, delayed), now);
         shard.attempt("workflow/" + tables.executions.require(key).serial());
         shard.apply(new JournalCommand.Cancel(key), now);

@@ -20,7 +20,7 @@ class JournalStateTest {
     private final AppliedShard<JournalState, JournalCommand, JournalReply> shard =
             new AppliedShard<>(JournalState.part(new ClosedStore(), ScheduleRef.Sender.NONE));
     private final JournalTables tables = shard.logic().tables();
-    private final JournalReply started = shard.apply(new JournalCommand.Start(KEY, SPEC, 7, null), 0);
+    private final JournalReply started = shard.apply(new JournalCommand.Start(KEY, SPEC, 7, null, null), 0);
 
     private Execution execution() {
         return tables.executions.require(KEY);
@@ -41,8 +41,8 @@ class JournalStateTest {
 
     @Test
     void aSecondStartIsARepetitionOnlyWithTheSameInput() {
-        assertEquals(started, shard.apply(new JournalCommand.Start(KEY, SPEC, 7, null), 1));
-        assertEquals(JournalReply.CONFLICT, shard.apply(new JournalCommand.Start(KEY, SPEC, 8, null), 2));
+        assertEquals(started, shard.apply(new JournalCommand.Start(KEY, SPEC, 7, null, null), 1));
+        assertEquals(JournalReply.CONFLICT, shard.apply(new JournalCommand.Start(KEY, SPEC, 8, null, null), 2));
     }
 
     @Test
@@ -69,7 +69,7 @@ class JournalStateTest {
 
     private boolean closesAfterALateSignal() {
         shard.apply(new JournalCommand.Signal(KEY, "go", VALUE), 1);
-        advance(new JournalCommand.End(WorkflowState.COMPLETED, Bytes.EMPTY, "", null));
+        advance(new JournalCommand.End(WorkflowState.COMPLETED, Bytes.EMPTY, "", null, false, null));
         return tables.closed.contains(KEY);
     }
 
@@ -92,7 +92,7 @@ class JournalStateTest {
     void aLookIsNotReopenedAfterAnActivity() {
         shard.upgrade();
         look(0, "go");
-        advance(new JournalCommand.Attempted(1, "ship", 1, Bytes.EMPTY, null, -1, null));
+        advance(new JournalCommand.Attempted(1, "ship", 1, Bytes.EMPTY, null, -1, null, null));
         assertTrue(closesAfterALateSignal());
     }
 
