@@ -1,14 +1,12 @@
 package io.muster.raft;
 
 import io.muster.raft.quorum.Tally;
-import java.util.List;
 
 /**
  * The candidate role: runs a pre-vote, which changes no state on any node, and then an election in a new term. Each
  * round has its own number and tally, so late replies from another round are ignored (E3).
  */
-final class Candidate implements RoleState {
-    private final ReplicaState state;
+final class Candidate extends NonLeader {
     private final boolean pre;
     private final boolean forTransfer;
     private final long round;
@@ -19,7 +17,7 @@ final class Candidate implements RoleState {
     private final long voteSequence;
 
     private Candidate(ReplicaState state, boolean pre, boolean forTransfer) {
-        this.state = state;
+        super(state);
         this.pre = pre;
         this.forTransfer = forTransfer;
         this.round = state.random.next() >>> 1;
@@ -136,37 +134,13 @@ final class Candidate implements RoleState {
     }
 
     @Override
-    public RoleState onMembershipAsked(long request, List<Membership.Change> changes) {
-        state.effects.add(new Effect.RefuseRequest(request, new Refusal.NotLeader(0)));
-        return this;
-    }
-
-    @Override
-    public RoleState onTransferAsked(long request, long target) {
-        state.effects.add(new Effect.RefuseRequest(request, new Refusal.NotLeader(0)));
-        return this;
-    }
-
-    @Override
-    public RoleState onProposed(List<Proposal> proposals) {
-        for (Proposal proposal : proposals) {
-            state.effects.add(new Effect.RefuseProposal(proposal.token(), new Refusal.NotLeader(0)));
-        }
-        return this;
+    long knownLeader() {
+        return 0;
     }
 
     @Override
     public RoleState onReadAsked(long read, boolean lease) {
         state.effects.add(new Effect.RefuseRead(read, new Refusal.NotLeader(0)));
-        return this;
-    }
-
-    @Override
-    public RoleState onReadIndex(Message.ReadIndex message) {
-        state.effects.sendWhenDurable(
-                new Message.ReadIndexReply(
-                        message.group(), message.to(), message.from(), state.term(), message.read(), false, 0),
-                state.termSequence());
         return this;
     }
 
@@ -188,17 +162,7 @@ final class Candidate implements RoleState {
     }
 
     @Override
-    public RoleState onAppendReply(Message.AppendReply message) {
-        return this;
-    }
-
-    @Override
     public RoleState onHeartbeatReply(Message.HeartbeatReply message) {
-        return this;
-    }
-
-    @Override
-    public RoleState onFetched(long reader, List<Entry> entries) {
         return this;
     }
 
@@ -210,10 +174,5 @@ final class Candidate implements RoleState {
     @Override
     public void onVoteWhileQuiescent(long by) {
         // A candidate is never quiescent.
-    }
-
-    @Override
-    public void leave() {
-        // A candidate has no pending requests.
     }
 }

@@ -3,8 +3,7 @@ package io.muster.raft;
 import java.util.List;
 
 /** The follower role: accepts entries from the leader of the current term, or waits for a leader. */
-final class Follower implements RoleState {
-    private final ReplicaState state;
+final class Follower extends NonLeader {
     private long deadline;
     // The highest index received in this term that is known to match the leader's log (invariant S9).
     private long verified;
@@ -15,7 +14,7 @@ final class Follower implements RoleState {
     }
 
     private Follower(ReplicaState state, int wait) {
-        this.state = state;
+        super(state);
         this.deadline = state.now() + wait;
         state.quiescentUntil = ReplicaState.NEVER;
     }
@@ -285,18 +284,6 @@ final class Follower implements RoleState {
     }
 
     @Override
-    public RoleState onMembershipAsked(long request, List<Membership.Change> changes) {
-        state.effects.add(new Effect.RefuseRequest(request, new Refusal.NotLeader(state.leader)));
-        return this;
-    }
-
-    @Override
-    public RoleState onTransferAsked(long request, long target) {
-        state.effects.add(new Effect.RefuseRequest(request, new Refusal.NotLeader(state.leader)));
-        return this;
-    }
-
-    @Override
     public RoleState onReadAsked(long read, boolean lease) {
         if (state.leader == 0) {
             state.effects.add(new Effect.RefuseRead(read, new Refusal.NotLeader(0)));
@@ -310,11 +297,8 @@ final class Follower implements RoleState {
     }
 
     @Override
-    public RoleState onProposed(List<Proposal> proposals) {
-        for (Proposal proposal : proposals) {
-            state.effects.add(new Effect.RefuseProposal(proposal.token(), new Refusal.NotLeader(state.leader)));
-        }
-        return this;
+    long knownLeader() {
+        return state.leader;
     }
 
     @Override
@@ -346,20 +330,6 @@ final class Follower implements RoleState {
     }
 
     @Override
-    public RoleState onReadIndex(Message.ReadIndex message) {
-        state.effects.sendWhenDurable(
-                new Message.ReadIndexReply(
-                        message.group(), message.to(), message.from(), state.term(), message.read(), false, 0),
-                state.termSequence());
-        return this;
-    }
-
-    @Override
-    public RoleState onAppendReply(Message.AppendReply message) {
-        return this;
-    }
-
-    @Override
     public RoleState onHeartbeatReply(Message.HeartbeatReply message) {
         if (state.isQuiescent() && message.from() == state.leader) {
             // A heartbeat reply from the leader signals that it has stepped down.
@@ -369,22 +339,7 @@ final class Follower implements RoleState {
     }
 
     @Override
-    public RoleState onVoteReply(Message.VoteReply message) {
-        return this;
-    }
-
-    @Override
     public RoleState onPersisted() {
         return this;
-    }
-
-    @Override
-    public RoleState onFetched(long reader, List<Entry> entries) {
-        return this;
-    }
-
-    @Override
-    public void leave() {
-        // A follower has no pending requests.
     }
 }

@@ -483,11 +483,6 @@ final class Leader implements RoleState {
     }
 
     @Override
-    public RoleState onVoteReply(Message.VoteReply message) {
-        return this;
-    }
-
-    @Override
     public void leave() {
         quiescence.leave();
         reads.refuseAll();

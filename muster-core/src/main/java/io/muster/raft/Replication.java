@@ -115,7 +115,11 @@ final class Replication {
     }
 
     private void send(FollowerProgress to, List<Entry> entries) {
-        long prev = entries.getFirst().index() - 1;
+        sendAfter(to, entries.getFirst().index() - 1, entries);
+        to.sent(entries.getLast().index(), Entry.bytes(entries));
+    }
+
+    private void sendAfter(FollowerProgress to, long prev, List<Entry> entries) {
         state.effects.send(new Message.Append(
                 state.config.group(),
                 state.config.self(),
@@ -125,7 +129,6 @@ final class Replication {
                 new EntryId(prev, state.log.termAt(prev)),
                 state.commit(),
                 entries));
-        to.sent(entries.getLast().index(), Entry.bytes(entries));
     }
 
     /** Sends entries that were read back from storage, if the follower still needs them. */
@@ -202,15 +205,7 @@ final class Replication {
     private void askAgain(FollowerProgress from, long wanted) {
         long index = Math.max(wanted, state.log.base().index());
         if (isReachable(from.peer)) {
-            state.effects.send(new Message.Append(
-                    state.config.group(),
-                    state.config.self(),
-                    from.peer,
-                    state.term(),
-                    ++request,
-                    new EntryId(index, state.log.termAt(index)),
-                    state.commit(),
-                    List.of()));
+            sendAfter(from, index, List.of());
         }
     }
 

@@ -5,9 +5,10 @@ import java.util.List;
 /**
  * The state and input handlers of one Raft role. An instance is created on each role transition and dropped on the
  * next, so state from an earlier leadership or election cannot be reused. Each handler returns the replica's next role
- * state, either itself or a new one. Messages that reach a handler carry the current term.
+ * state, either itself or a new one. Messages that reach a handler carry the current term. The default
+ * handlers ignore their input.
  */
-sealed interface RoleState permits Follower, Candidate, Leader {
+sealed interface RoleState permits NonLeader, Leader {
     Role role();
 
     RoleState onTick();
@@ -24,11 +25,15 @@ sealed interface RoleState permits Follower, Candidate, Leader {
     /** Handles the leader's request that this replica campaign immediately. */
     RoleState onTimeoutNow(Message.TimeoutNow message);
 
-    RoleState onAppendReply(Message.AppendReply message);
+    default RoleState onAppendReply(Message.AppendReply message) {
+        return this;
+    }
 
     RoleState onHeartbeatReply(Message.HeartbeatReply message);
 
-    RoleState onVoteReply(Message.VoteReply message);
+    default RoleState onVoteReply(Message.VoteReply message) {
+        return this;
+    }
 
     /** Handles a follower's request for a read index. */
     RoleState onReadIndex(Message.ReadIndex message);
@@ -50,7 +55,9 @@ sealed interface RoleState permits Follower, Candidate, Leader {
      * Handles log entries that were read back from storage so that they can be sent to a lagging follower. {@code
      * reader} is the node key of that follower.
      */
-    RoleState onFetched(long reader, List<Entry> entries);
+    default RoleState onFetched(long reader, List<Entry> entries) {
+        return this;
+    }
 
     /** Called when the connection to a peer breaks. */
     RoleState onUnreachable(long peer);
@@ -75,7 +82,7 @@ sealed interface RoleState permits Follower, Candidate, Leader {
 
     /**
      * Called when the replica leaves this Raft role. Answers any requests that are still waiting in the role, such as a
-     * leader's unconfirmed reads.
+     * leader's unconfirmed reads. The other roles have none.
      */
-    void leave();
+    default void leave() {}
 }

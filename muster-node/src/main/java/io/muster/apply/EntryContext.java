@@ -1,9 +1,9 @@
 package io.muster.apply;
 
+import io.muster.codec.msgpack.Digests;
 import io.muster.ApplyContext;
 import io.muster.CommandId;
 import io.muster.apply.entry.Envelope;
-import io.muster.apply.entry.Fingerprint;
 import io.muster.platform.KeyedRandom;
 import io.muster.scope.ReplayScope;
 import java.time.Instant;
@@ -46,7 +46,7 @@ public final class EntryContext extends ReplayScope implements ApplyContext {
         this.group = group;
         this.millis = millis;
         this.commandId = commandId;
-        this.seed = Fingerprint.then(groupSeed, index);
+        this.seed = Digests.then(groupSeed, index);
     }
 
     /** Makes the values depend on the group's secret, and on a random number from the log. */
@@ -142,7 +142,7 @@ public final class EntryContext extends ReplayScope implements ApplyContext {
         if (uuidBits == null && secret.length > 0) {
             uuidBits = newSequence(UUIDS);
         }
-        long bits = uuidBits == null ? Fingerprint.then(~seed, counter) : uuidBits.nextLong();
+        long bits = uuidBits == null ? Digests.then(~seed, counter) : uuidBits.nextLong();
         return new UUID(high, 0x8000_0000_0000_0000L | (bits >>> 2));
     }
 
@@ -175,7 +175,7 @@ public final class EntryContext extends ReplayScope implements ApplyContext {
 
         @Override
         public long nextLong() {
-            long value = Fingerprint.mix(state);
+            long value = Digests.mix(state);
             state += GOLDEN;
             return value;
         }

@@ -1,5 +1,6 @@
 package io.muster.apply;
 
+import io.muster.codec.msgpack.Digests;
 import io.muster.ApplyContext;
 import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
@@ -204,7 +205,7 @@ public final class ReplicatedState {
         duplicates = base.duplicates;
         appliedBulk = base.appliedBulk;
         keepsEvents = base.keepsEvents;
-        fingerprint = Fingerprint.then(base.fingerprint, ended.seal());
+        fingerprint = Digests.then(base.fingerprint, ended.seal());
         resumeAfter(Math.min(base.applied, ended.seal()), recovery);
         advance(ended.millis());
     }
@@ -534,12 +535,12 @@ public final class ReplicatedState {
     }
 
     private void fold(Entry entry, Applied outcome) {
-        long sum = Fingerprint.then(fingerprint, entry.index());
-        sum = Fingerprint.then(sum, entry.kind().code());
-        sum = Fingerprint.then(sum, Fingerprint.of(entry.payload().asBuffer()));
-        sum = Fingerprint.then(sum, outcome.kind().code());
-        resultHash = Fingerprint.of(outcome.kind() == Applied.Kind.UNSUPPORTED ? NO_RESULT : outcome.result());
-        fingerprint = Fingerprint.then(sum, resultHash);
+        long sum = Digests.then(fingerprint, entry.index());
+        sum = Digests.then(sum, entry.kind().code());
+        sum = Digests.then(sum, Fingerprint.of(entry.payload().asBuffer()));
+        sum = Digests.then(sum, outcome.kind().code());
+        resultHash = Digests.of(outcome.kind() == Applied.Kind.UNSUPPORTED ? NO_RESULT : outcome.result());
+        fingerprint = Digests.then(sum, resultHash);
     }
 
     /**
@@ -552,7 +553,7 @@ public final class ReplicatedState {
 
     /** Like {@link #digest()}, with another digest of the handler's state. */
     public long digest(LongSupplier ofHandler) {
-        return releases.runsActiveRelease() ? Fingerprint.then(fingerprint, ofHandler.getAsLong()) : 0;
+        return releases.runsActiveRelease() ? Digests.then(fingerprint, ofHandler.getAsLong()) : 0;
     }
 
     /** Returns the index of the last applied entry, or 0 if there is none. */

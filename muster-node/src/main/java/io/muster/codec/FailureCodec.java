@@ -210,10 +210,7 @@ public final class FailureCodec {
      * @param invoker the class that has called the application's method
      */
     public byte[] withDetails(byte[] encoded, Throwable thrown, Class<?> invoker) {
-        Unpacker in = new Unpacker(encoded);
-        in.tuple(3);
-        in.skip();
-        in.skip();
+        Unpacker in = atFields(encoded);
         int head = (int) in.position();
         boolean absent = in.nil();
         FailureType type = typeOf(thrown);
@@ -233,12 +230,18 @@ public final class FailureCodec {
         return out.toByteArray();
     }
 
-    /** Returns what {@link #withDetails} has added to an encoded exception, or null. */
-    public static @Nullable FailureDetails details(byte[] bytes) {
-        Unpacker in = new Unpacker(bytes);
+    /** Returns a reader of an encoded exception that has passed its class name and its message. */
+    private static Unpacker atFields(byte[] encoded) {
+        Unpacker in = new Unpacker(encoded);
         in.tuple(3);
         in.skip();
         in.skip();
+        return in;
+    }
+
+    /** Returns what {@link #withDetails} has added to an encoded exception, or null. */
+    public static @Nullable FailureDetails details(byte[] bytes) {
+        Unpacker in = atFields(bytes);
         for (int left = in.nil() ? 0 : in.map(); left > 0; left--) {
             if (in.string().equals(DETAILS)) {
                 return FailureDetails.read(new Unpacker(in.binary()));
@@ -291,10 +294,7 @@ public final class FailureCodec {
 
     /** Returns the encoded HTTP response of an encoded exception, or null if it has none. */
     public static byte @Nullable [] response(byte[] bytes) {
-        Unpacker in = new Unpacker(bytes);
-        in.tuple(3);
-        in.skip();
-        in.skip();
+        Unpacker in = atFields(bytes);
         if (in.nil() || in.map() < 2 || !in.string().equals(STATUS)) {
             return null;
         }

@@ -265,24 +265,10 @@ public final class ConfigValues {
     }
 
     double factor(ConfigKey<?> key) {
-        double unset = ConfigText.factor(key.definition().unset().under(preset));
-        String value = explicit(key);
-        if (value == null) {
-            return unset;
-        }
-        try {
-            double factor = ConfigText.factor(value);
-            if (factor >= key.definition().low() && factor <= key.definition().high()) {
-                return factor;
-            }
-            error(ConfigCodes.BAD_VALUE, key, outOfRange(value, key));
-        } catch (IllegalArgumentException e) {
-            error(ConfigCodes.BAD_VALUE, key, String.valueOf(e.getMessage()));
-        }
-        return unset;
+        return number(key, ConfigText::factor);
     }
 
-    private long number(ConfigKey<?> key, Function<String, Long> parser) {
+    private <N extends Number> N number(ConfigKey<?> key, Function<String, N> parser) {
         return number(key, parser, parser.apply(key.definition().unset().under(preset)));
     }
 
@@ -291,14 +277,14 @@ public final class ConfigValues {
         return number(key, ConfigText::integer, computed);
     }
 
-    private long number(ConfigKey<?> key, Function<String, Long> parser, long unset) {
+    private <N extends Number> N number(ConfigKey<?> key, Function<String, N> parser, N unset) {
         String value = explicit(key);
         if (value == null) {
             return unset;
         }
         try {
-            long number = parser.apply(value);
-            if (number >= key.definition().low() && number <= key.definition().high()) {
+            N number = parser.apply(value);
+            if (number.doubleValue() >= key.definition().low() && number.doubleValue() <= key.definition().high()) {
                 return number;
             }
             error(ConfigCodes.BAD_VALUE, key, outOfRange(value, key));

@@ -2,7 +2,6 @@ package io.muster.platform;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.random.RandomGenerator;
 
 /**
@@ -18,11 +17,7 @@ public final class KeyedRandom implements RandomGenerator {
 
     /** Creates the generator whose key is a secret followed by some numbers. */
     public KeyedRandom(byte[] secret, long... numbers) {
-        try {
-            hash = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK must have SHA-256", e);
-        }
+        hash = Sha256.newDigest();
         input = ByteBuffer.allocate(secret.length + (numbers.length + 1) * Long.BYTES)
                 .put(secret);
         for (long number : numbers) {

@@ -101,34 +101,10 @@ final class LinkLog {
     }
 
     private static Level level(DisconnectReason reason) {
-        return switch (reason) {
-            case REPLACED, IDENTIFIED, STARTING -> Level.DEBUG;
-            case CLOSED_BY_PEER, RESET, IDLE, STOPPING, REMOVED, UNREACHABLE, CONNECT_TIMEOUT -> Level.INFO;
-            case UNRESOLVED,
-                    HANDSHAKE_TIMEOUT,
-                    BAD_MAGIC,
-                    BAD_HELLO,
-                    NO_COMMON_VERSION,
-                    WRONG_CLUSTER,
-                    UNKNOWN_MEMBER,
-                    WRONG_NODE,
-                    DUPLICATE_ID,
-                    WRONG_SCHEMA,
-                    TOO_MANY,
-                    WRONG_DIRECTION,
-                    OTHER_DATA,
-                    OLD_DATA,
-                    GIVEN_UP,
-                    BAD_FRAME,
-                    TOO_LARGE,
-                    ABSURD_TERM,
-                    TLS_REQUIRED,
-                    UNTRUSTED,
-                    CERTIFICATE_EXPIRED,
-                    WRONG_CERTIFICATE,
-                    TICKET_REFUSED,
-                    TICKET_EXPIRED,
-                    TLS_FAILED -> Level.WARNING;
+        return switch (reason.kind) {
+            case ROUTINE -> Level.DEBUG;
+            case OUTAGE -> Level.INFO;
+            case UNUSUAL, PERSISTENT -> Level.WARNING;
         };
     }
 

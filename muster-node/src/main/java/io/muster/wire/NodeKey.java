@@ -1,9 +1,8 @@
 package io.muster.wire;
 
+import io.muster.platform.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Derives the number that identifies a node in the Raft core, the log and the wire protocol. It depends only on the
@@ -21,18 +20,11 @@ public final class NodeKey {
         if (nodeId.isBlank()) {
             throw new IllegalArgumentException("a node id must not be blank");
         }
-        long key = ByteBuffer.wrap(sha256(nodeId)).getLong() & Long.MAX_VALUE;
+        byte[] hash = Sha256.newDigest().digest(nodeId.getBytes(StandardCharsets.UTF_8));
+        long key = ByteBuffer.wrap(hash).getLong() & Long.MAX_VALUE;
         if (key == 0) {
             throw new IllegalArgumentException("node id '" + nodeId + "' maps to the reserved key 0; choose another");
         }
         return key;
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform must have SHA-256", e);
-        }
     }
 }

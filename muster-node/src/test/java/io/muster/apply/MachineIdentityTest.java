@@ -1,5 +1,6 @@
 package io.muster.apply;
 
+import io.muster.codec.msgpack.Digests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -109,8 +110,8 @@ class MachineIdentityTest {
 
     @Test
     void equalFilesAndCodeVersionSufficeHoweverMusterWasCompiled() {
-        long same = Fingerprint.then(0xCAFEBABEL, Fingerprint.of("1"));
-        long other = Fingerprint.then(0xCAFEBABEL, Fingerprint.of("2"));
+        long same = Digests.then(0xCAFEBABEL, Fingerprint.of("1"));
+        long other = Digests.then(0xCAFEBABEL, Fingerprint.of("2"));
         assertTrue(recognizes(same, code.content(), outline(same)));
         assertTrue(recognizes(same, code.formerContent(), outline(same)));
         assertFalse(recognizes(same, code.content() + 1, outline(same)));

@@ -1,5 +1,6 @@
 package io.muster.cdi.rest;
 
+import io.muster.platform.Sha256;
 import io.muster.WriteOptions;
 import io.muster.codes.NodeCodes;
 import jakarta.ws.rs.BadRequestException;
@@ -9,8 +10,6 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.SecurityContext;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.Principal;
 import java.util.HexFormat;
 import java.util.List;
@@ -79,10 +78,6 @@ final class HeaderKey {
     private static String hash(String key) {
         ByteBuffer chars = ByteBuffer.allocate(key.length() * Character.BYTES);
         chars.asCharBuffer().put(key);
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(chars.array()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.newDigest().digest(chars.array()));
     }
 }

@@ -8,13 +8,13 @@ import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** A parameterized type that is assembled at run time. It equals the JDK's own instance for the same type. */
-public record GenericType(Class<?> raw, List<Type> arguments) implements ParameterizedType {
+/** Converts a generic type to a text, and back. */
+public final class GenericType {
+    private GenericType() {}
+
     /**
      * Returns each class name of a type with its number of arguments, in prefix order. Wildcards become their bounds.
      */
@@ -38,39 +38,6 @@ public record GenericType(Class<?> raw, List<Type> arguments) implements Paramet
         for (int left = Integer.parseInt(words.next()); left > 0; left--) {
             parts.add(next(words, user));
         }
-        return parts.isEmpty() || parts.size() != type.getTypeParameters().length ? type : new GenericType(type, parts);
-    }
-
-    @Override
-    public Type[] getActualTypeArguments() {
-        return arguments.toArray(Type[]::new);
-    }
-
-    @Override
-    public Type getRawType() {
-        return raw;
-    }
-
-    @Override
-    public @Nullable Type getOwnerType() {
-        return raw.getDeclaringClass();
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof ParameterizedType type
-                && raw.equals(type.getRawType())
-                && Objects.equals(getOwnerType(), type.getOwnerType())
-                && arguments.equals(List.of(type.getActualTypeArguments()));
-    }
-
-    @Override
-    public int hashCode() {
-        return arguments.hashCode() ^ Objects.hashCode(getOwnerType()) ^ raw.hashCode();
-    }
-
-    @Override
-    public String toString() {
-        return arguments.stream().map(Type::getTypeName).collect(Collectors.joining(", ", raw.getName() + "<", ">"));
+        return parts.isEmpty() || parts.size() != type.getTypeParameters().length ? type : new TypeVariables.Bound(type, type.getDeclaringClass(), parts);
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.cdi.result;
 
+import io.muster.codec.type.TypeVariables;
 import io.muster.bytecode.Classes;
 import io.muster.codec.ResultForm;
 import io.muster.codec.type.Resolved;
@@ -51,7 +52,7 @@ public final class ResultForms {
                 .anyMatch(each -> each == Object.class || each.getTypeName().equals("?"));
         if (read && (raw == Stream.class || raw == Iterable.class)) {
             return new ResultForm(
-                    new GenericType(List.class, List.of(arguments[0])),
+                    new TypeVariables.Bound(List.class, null, List.of(arguments[0])),
                     untyped,
                     ResultForms::elements,
                     list -> raw == Stream.class ? ((List<?>) list).stream() : list);

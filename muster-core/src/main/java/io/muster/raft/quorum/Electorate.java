@@ -10,15 +10,11 @@ import java.util.function.LongUnaryOperator;
  * The immutable set of voters that decides in a group, including the outgoing voters during joint consensus. A joint
  * decision needs a majority of each set, so the quorums of the old and new members always intersect (Raft thesis,
  * section 4.3).
+ *
+ * @param voters the voters; during joint consensus, those of the new configuration
+ * @param outgoing the voters of the old configuration during joint consensus, otherwise an empty set
  */
-public final class Electorate {
-    private final VoterSet voters;
-    private final VoterSet outgoing;
-
-    private Electorate(VoterSet voters, VoterSet outgoing) {
-        this.voters = voters;
-        this.outgoing = outgoing;
-    }
+public record Electorate(VoterSet voters, VoterSet outgoing) {
 
     /** Returns an electorate with a single set of voters. */
     public static Electorate of(VoterSet voters) {
@@ -28,16 +24,6 @@ public final class Electorate {
     /** Returns an electorate of new and outgoing voters. It is not joint if {@code outgoing} is empty. */
     public static Electorate joint(VoterSet voters, VoterSet outgoing) {
         return new Electorate(voters, outgoing);
-    }
-
-    /** Returns the voters; during joint consensus, those of the new configuration. */
-    public VoterSet voters() {
-        return voters;
-    }
-
-    /** Returns the voters of the old configuration during joint consensus, otherwise an empty set. */
-    public VoterSet outgoing() {
-        return outgoing;
     }
 
     /** Returns whether joint consensus is in progress. */
@@ -113,16 +99,6 @@ public final class Electorate {
             values[i] = valueOf.applyAsLong(set.key(i));
         }
         return Majority.reached(values);
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof Electorate that && voters.equals(that.voters) && outgoing.equals(that.outgoing);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * voters.hashCode() + outgoing.hashCode();
     }
 
     @Override

@@ -2,8 +2,18 @@ package io.muster.apply.entry;
 
 import io.muster.raft.Entry;
 
-/** The result of applying one log entry. This is not a record because records compare arrays by identity. */
-public final class Applied {
+/**
+ * The result of applying one log entry. This is not a record because records compare arrays by identity.
+ *
+ * @param index the index of the applied log entry
+ * @param term the term of the entry
+ * @param kind the outcome of applying the entry, such as whether its command ran, was a duplicate or was rejected
+ * @param result the encoded result of the command, empty if there is none. The caller must not modify the array.
+ * @param firstIndex the log index at which the command took effect. For a retried command, this is the index of the
+ *     entry that first applied it.
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record Applied(long index, long term, Kind kind, byte[] result, long firstIndex) {
     private static final byte[] NOTHING = new byte[0];
 
     /** The possible outcomes of applying a log entry. */
@@ -58,19 +68,6 @@ public final class Applied {
         }
     }
 
-    private final long index;
-    private final long term;
-    private final Kind kind;
-    private final byte[] result;
-    private final long firstIndex;
-
-    private Applied(long index, long term, Kind kind, byte[] result, long firstIndex) {
-        this.index = index;
-        this.term = term;
-        this.kind = kind;
-        this.result = result;
-        this.firstIndex = firstIndex;
-    }
 
     /**
      * Returns a placeholder result of kind {@link Kind#NOTHING} for a committed entry that this replica skipped by
@@ -91,29 +88,6 @@ public final class Applied {
     public static Applied duplicate(long index, long term, Stored stored) {
         Kind kind = stored.kind() == Kind.RESULT ? Kind.DUPLICATE : stored.kind();
         return new Applied(index, term, kind, stored.result(), stored.index());
-    }
-
-    /** Returns the index of the applied log entry. */
-    public long index() {
-        return index;
-    }
-
-    /** Returns the outcome of applying the entry, such as whether its command ran, was a duplicate or was rejected. */
-    public Kind kind() {
-        return kind;
-    }
-
-    /** Returns the encoded result of the command, empty if there is none. The caller must not modify the array. */
-    public byte[] result() {
-        return result;
-    }
-
-    /**
-     * Returns the log index at which the command took effect. For a retried command, this is the index of the entry
-     * that first applied it.
-     */
-    public long firstIndex() {
-        return firstIndex;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.muster.apply.entry;
 
+import io.muster.codec.msgpack.Digests;
 import io.muster.BulkResult;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
@@ -118,7 +119,7 @@ public final class BulkFormat {
     public static long portableDigest(byte[] results) {
         long sum = 0;
         for (byte[] result : unpack(results)) {
-            sum = Fingerprint.then(sum, result == null ? 0 : PortableDigest.ofResult(result));
+            sum = Digests.then(sum, result == null ? 0 : PortableDigest.ofResult(result));
         }
         return sum;
     }

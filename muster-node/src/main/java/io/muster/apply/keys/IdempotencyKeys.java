@@ -1,5 +1,6 @@
 package io.muster.apply.keys;
 
+import io.muster.platform.Sha256;
 import io.muster.apply.entry.Applied;
 import io.muster.apply.entry.ApplyLimits;
 import io.muster.apply.entry.Envelope;
@@ -9,7 +10,6 @@ import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.spi.CommandHandler;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -219,16 +219,8 @@ public final class IdempotencyKeys {
      * different command.
      */
     public byte[] hash(byte[] command) {
-        sha256 = sha256 == null ? newDigest() : sha256;
+        sha256 = sha256 == null ? Sha256.newDigest() : sha256;
         return Arrays.copyOf(sha256.digest(command), 16);
-    }
-
-    static MessageDigest newDigest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime lacks the mandatory SHA-256 algorithm", e);
-        }
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.muster.apply.keys;
 
+import io.muster.codec.msgpack.Digests;
 import io.muster.apply.entry.Applied;
 import io.muster.apply.entry.Envelope;
-import io.muster.apply.entry.Fingerprint;
 import io.muster.apply.entry.Stored;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
@@ -61,7 +61,7 @@ public final class KeyPages {
 
         /** Returns a hash of this row. The index stands for the key and the command. */
         long checksum() {
-            return Fingerprint.then(Fingerprint.then(Fingerprint.of(stored.result()), index()), expiresAt);
+            return Digests.then(Digests.then(Digests.of(stored.result()), index()), expiresAt);
         }
     }
 
@@ -276,14 +276,14 @@ public final class KeyPages {
     }
 
     private long computeTag(String key) {
-        long hash = Fingerprint.mix(seed);
+        long hash = Digests.mix(seed);
         long word = 0;
         for (int i = 0; i < key.length(); i++) {
             word = word << Character.SIZE | key.charAt(i);
             // Mixing is the cost, so it takes four characters at a time.
-            hash = i % 4 == 3 ? Fingerprint.then(hash, word) : hash;
+            hash = i % 4 == 3 ? Digests.then(hash, word) : hash;
         }
-        return (Fingerprint.then(hash + key.length(), word) & ~PAGE_MASK) | Long.MIN_VALUE;
+        return (Digests.then(hash + key.length(), word) & ~PAGE_MASK) | Long.MIN_VALUE;
     }
 
     private int home(long value) {

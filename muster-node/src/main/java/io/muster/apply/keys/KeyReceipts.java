@@ -1,5 +1,6 @@
 package io.muster.apply.keys;
 
+import io.muster.platform.Sha256;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import java.nio.ByteBuffer;
@@ -100,7 +101,7 @@ final class KeyReceipts {
     }
 
     private long receiptOf(String key) {
-        sha256 = sha256 == null ? IdempotencyKeys.newDigest() : sha256;
+        sha256 = sha256 == null ? Sha256.newDigest() : sha256;
         return ByteBuffer.wrap(sha256.digest(key.getBytes(StandardCharsets.UTF_8)))
                 .getLong();
     }

@@ -1,5 +1,6 @@
 package io.muster.apply.typed;
 
+import io.muster.codec.msgpack.Digests;
 import io.muster.ApplyContext;
 import io.muster.StateMachine;
 import io.muster.apply.entry.Fingerprint;
@@ -52,13 +53,13 @@ record TypedCode(
 
     @Override
     public long fingerprint() {
-        return Fingerprint.then(ReleaseFingerprint.of(machine), Fingerprint.of(name));
+        return Digests.then(ReleaseFingerprint.of(machine), Fingerprint.of(name));
     }
 
     @Override
     public List<Long> formerFingerprints() {
         return ReleaseFingerprint.former(machine).stream()
-                .map(classes -> Fingerprint.then(classes, Fingerprint.of(name)))
+                .map(classes -> Digests.then(classes, Fingerprint.of(name)))
                 .toList();
     }
 
@@ -106,7 +107,7 @@ record TypedCode(
         String version = machine.codeVersion();
         long reach = version == null
                 ? 0
-                : Fingerprint.then(ReleaseFingerprint.of(machine.getClass()), Fingerprint.of(version));
+                : Digests.then(ReleaseFingerprint.of(machine.getClass()), Fingerprint.of(version));
         StoredTypes stored = StoredTypes.of(
                 state instanceof MachineState.ByFields saved ? saved.fields().places("the field ") : new TreeMap<>());
         return new CodeOutline(

@@ -1,5 +1,6 @@
 package io.muster.apply.typed;
 
+import io.muster.codec.msgpack.Digests;
 import io.muster.ApplicationFailedException;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
@@ -74,7 +75,7 @@ public final class TypedStateMachine implements HandlerTraits.Provider, Inspecta
         this.results = signature.output();
         this.queries = queries;
         ApplicationBuild build = new ApplicationBuild(
-                () -> Fingerprint.then(
+                () -> Digests.then(
                         ReleaseFingerprint.of(machine.getClass()),
                         Fingerprint.of(Objects.requireNonNullElse(machine.codeVersion(), ""))),
                 CommandSchema.of(commands),

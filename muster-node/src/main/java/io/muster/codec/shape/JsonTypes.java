@@ -1,18 +1,16 @@
 package io.muster.codec.shape;
 
+import io.muster.codec.type.TypeVariables;
 import io.muster.StoredAsJson;
 import io.muster.codec.type.CodecProblem;
 import io.muster.codec.type.JsonLibraries;
 import io.muster.codec.type.Resolved;
 import io.muster.codec.type.SignaturePath;
 import io.muster.spi.JsonBinding;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /** The part of {@link ShapeBuilder} that decides which types are stored as JSON, and builds their shapes. */
 final class JsonTypes {
@@ -55,26 +53,7 @@ final class JsonTypes {
     private static Type typeOf(Resolved type) {
         return type.raw().isArray() || type.arguments().isEmpty()
                 ? type.raw()
-                : new Generic(
-                        type.raw(),
+                : new TypeVariables.Bound(type.raw(), type.raw().getDeclaringClass(),
                         type.arguments().stream().map(JsonTypes::typeOf).toList());
-    }
-
-    /** A resolved generic type in the form that JSON libraries take. */
-    private record Generic(Class<?> raw, List<Type> arguments) implements ParameterizedType {
-        @Override
-        public Type[] getActualTypeArguments() {
-            return arguments.toArray(Type[]::new);
-        }
-
-        @Override
-        public Type getRawType() {
-            return raw;
-        }
-
-        @Override
-        public @Nullable Type getOwnerType() {
-            return raw.getDeclaringClass();
-        }
     }
 }

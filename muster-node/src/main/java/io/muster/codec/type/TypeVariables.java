@@ -1,5 +1,6 @@
 package io.muster.codec.type;
 
+import java.util.List;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -66,7 +67,7 @@ public final class TypeVariables {
             Type[] arguments = resolve(generic.getActualTypeArguments());
             return Arrays.equals(arguments, generic.getActualTypeArguments())
                     ? type
-                    : new Bound(generic.getRawType(), generic.getOwnerType(), arguments);
+                    : new Bound(generic.getRawType(), generic.getOwnerType(), List.of(arguments));
         }
         if (type instanceof WildcardType wildcard && wildcard.getLowerBounds().length == 0) {
             // The codec treats "? extends X" as X.
@@ -87,21 +88,11 @@ public final class TypeVariables {
         }
     }
 
-    /** A parameterized type with substituted arguments, which equals the JDK's representation of the same type. */
-    private static final class Bound implements ParameterizedType {
-        private final Type raw;
-        private final @Nullable Type owner;
-        private final Type[] arguments;
-
-        Bound(Type raw, @Nullable Type owner, Type[] arguments) {
-            this.raw = raw;
-            this.owner = owner;
-            this.arguments = arguments;
-        }
-
+    /** A generic type with its type arguments, which equals the JDK's form of the same type. */
+    public record Bound(Type raw, @Nullable Type owner, List<Type> arguments) implements ParameterizedType {
         @Override
         public Type[] getActualTypeArguments() {
-            return arguments.clone();
+            return arguments.toArray(Type[]::new);
         }
 
         @Override
@@ -118,17 +109,17 @@ public final class TypeVariables {
         public boolean equals(@Nullable Object other) {
             return other instanceof ParameterizedType type
                     && raw.equals(type.getRawType())
-                    && Arrays.equals(arguments, type.getActualTypeArguments());
+                    && arguments.equals(List.of(type.getActualTypeArguments()));
         }
 
         @Override
         public int hashCode() {
-            return Arrays.hashCode(arguments) ^ Objects.hashCode(owner) ^ raw.hashCode();
+            return arguments.hashCode() ^ Objects.hashCode(owner) ^ raw.hashCode();
         }
 
         @Override
         public String toString() {
-            return Arrays.stream(arguments)
+            return arguments.stream()
                     .map(Type::getTypeName)
                     .collect(Collectors.joining(", ", raw.getTypeName() + "<", ">"));
         }

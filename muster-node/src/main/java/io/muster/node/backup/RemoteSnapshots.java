@@ -1,8 +1,8 @@
 package io.muster.node.backup;
 
+import io.muster.internal.Interruptions;
 import io.muster.Backup;
 import io.muster.BackupException;
-import io.muster.CallInterruptedException;
 import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.node.components.NodeComponents;
@@ -152,8 +152,7 @@ public final class RemoteSnapshots {
                             .get(chunk, TIMEOUT.plusSeconds(1).toNanos()));
                 }
             } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CallInterruptedException("a snapshot", null);
+                throw Interruptions.whileAwaiting("a snapshot");
             } catch (ExecutionException | TimeoutException e) {
                 throw undelivered(Objects.requireNonNullElse(e.getCause(), e));
             }

@@ -1,6 +1,6 @@
 package io.muster.node.client;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
@@ -343,8 +343,7 @@ public final class GroupReads {
         } catch (ExecutionException e) {
             throw GroupHandle.thrown(e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a read", null);
+            throw Interruptions.whileAwaiting("a read");
         } catch (TimeoutException e) {
             throw new ReadTimeoutException("the loop of this node did not answer");
         } finally {

@@ -1,6 +1,6 @@
 package io.muster.node.client;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.Conditions;
 import io.muster.Member;
 import io.muster.MusterConfig;
@@ -173,8 +173,7 @@ public final class Watches implements Conditions {
         } catch (ExecutionException e) {
             throw GroupHandle.thrown(e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a leader of group " + group, null);
+            throw Interruptions.whileAwaiting("a leader of group " + group);
         } catch (TimeoutException e) {
             String reason = view.reason();
             throw new NoQuorumException(

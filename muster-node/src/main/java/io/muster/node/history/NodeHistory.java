@@ -1,6 +1,6 @@
 package io.muster.node.history;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.ServiceException;
@@ -194,8 +194,7 @@ public final class NodeHistory implements History {
         } catch (TimeoutException e) {
             throw Allowance.late(timeout);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("the history", null);
+            throw Interruptions.whileAwaiting("the history");
         } finally {
             result.cancel(false);
         }

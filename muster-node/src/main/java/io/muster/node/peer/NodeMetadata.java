@@ -269,22 +269,16 @@ public record NodeMetadata(
     public NodeMetadata withPeer(long key, PeerIdentity peer) {
         Map<Long, PeerIdentity> next = new TreeMap<>(peers);
         next.put(key, peer);
-        return new NodeMetadata(
-                directoryId,
-                starts,
-                quarantined,
-                joins,
-                next,
-                witness,
-                fullyJoined,
-                readmissionVersion,
-                incarnations,
-                traits);
+        return withPeers(next);
     }
 
     NodeMetadata withoutPeer(long key) {
         Map<Long, PeerIdentity> next = new TreeMap<>(peers);
         next.remove(key);
+        return withPeers(next);
+    }
+
+    private NodeMetadata withPeers(Map<Long, PeerIdentity> next) {
         return new NodeMetadata(
                 directoryId,
                 starts,

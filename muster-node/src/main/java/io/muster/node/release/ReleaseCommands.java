@@ -1,6 +1,6 @@
 package io.muster.node.release;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.ServiceException;
 import io.muster.ServiceException.Reason;
 import io.muster.codes.NodeCodes;
@@ -175,8 +175,7 @@ public final class ReleaseCommands {
             try {
                 group.host().sleep(POLL);
             } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CallInterruptedException("a release", null);
+                throw Interruptions.whileAwaiting("a release");
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.muster.node.remote;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.MusterException;
 import io.muster.Requests;
 import io.muster.ServiceException;
@@ -101,8 +101,7 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
                 group.host().sleep(PAUSE);
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a read", null);
+            throw Interruptions.whileAwaiting("a read");
         }
         throw group.unanswered(options, seen, reason);
     }
@@ -148,8 +147,7 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
                     throw group.unanswered(options, seen, String.valueOf(e.getMessage()));
                 }
             } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CallInterruptedException("a read", null);
+                throw Interruptions.whileAwaiting("a read");
             }
         }
         return local.get();

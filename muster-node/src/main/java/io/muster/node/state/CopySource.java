@@ -1,6 +1,6 @@
 package io.muster.node.state;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.Host;
 import io.muster.ReadTimeoutException;
 import io.muster.duty.Mailbox;
@@ -44,8 +44,7 @@ public final class CopySource<T> {
         } catch (TimeoutException e) {
             throw new ReadTimeoutException("the state was not copied in time");
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a read", null);
+            throw Interruptions.whileAwaiting("a read");
         }
     }
 

@@ -1,6 +1,6 @@
 package io.muster.node.state;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.ClusterStatus.Phase;
 import io.muster.GroupException;
 import io.muster.NotReadyException;
@@ -27,8 +27,7 @@ public final class ReadAccess {
                 awaitRebuild(state, environment, environment.nanoTime() + nanos);
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a read", null);
+            throw Interruptions.whileAwaiting("a read");
         }
     }
 

@@ -1,6 +1,6 @@
 package io.muster.node.state;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.apply.handler.HandlerTraits;
 import io.muster.node.call.LockedSection;
 import io.muster.release.ApplicationCode;
@@ -52,8 +52,7 @@ public record StateCopies(GroupStateMachine state, BooleanSupplier handlerFree) 
                 throw new NoLocalStateException();
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a read", null);
+            throw Interruptions.whileAwaiting("a read");
         }
         LockedSection section = LockedSection.enter();
         try {

@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import io.muster.platform.Sha256;
 import io.muster.MusterConfig;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.Entry;
@@ -10,7 +11,6 @@ import io.muster.wire.NodeKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -103,12 +103,7 @@ public record InitialVoters(Map<Long, String> ids) {
 
     /** Derives the cluster id from the name and the voters, so that all initial voters compute the same one. */
     public ClusterId clusterId(String clusterName) {
-        MessageDigest sha;
-        try {
-            sha = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform must have SHA-256", e);
-        }
+        MessageDigest sha = Sha256.newDigest();
         add(sha, clusterName);
         ids.values().forEach(id -> add(sha, id));
         ByteBuffer digest = ByteBuffer.wrap(sha.digest());

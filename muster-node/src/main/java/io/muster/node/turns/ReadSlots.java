@@ -1,6 +1,6 @@
 package io.muster.node.turns;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.Host;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -39,8 +39,7 @@ final class ReadSlots {
         } catch (TimeoutException | ExecutionException e) {
             return false;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a read", null);
+            throw Interruptions.whileAwaiting("a read");
         } finally {
             if (!taken && !withdraw(slot)) {
                 // The slot has arrived after the end of the wait.

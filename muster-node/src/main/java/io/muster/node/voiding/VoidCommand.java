@@ -1,6 +1,6 @@
 package io.muster.node.voiding;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.ServiceException;
 import io.muster.codes.NodeCodes;
 import io.muster.node.call.LockedSection;
@@ -85,8 +85,7 @@ final class VoidCommand {
         try {
             group.host().sleep(POLL);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("voiding a write", null);
+            throw Interruptions.whileAwaiting("voiding a write");
         }
     }
 

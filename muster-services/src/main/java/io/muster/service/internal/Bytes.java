@@ -1,9 +1,9 @@
 package io.muster.service.internal;
 
+import io.muster.platform.Sha256;
 import io.muster.codec.type.DigestedBytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -49,15 +49,11 @@ public final class Bytes extends DigestedBytes implements Comparable<Bytes> {
 
     /** Returns the SHA-256 hash of an array. */
     public static byte[] sha256(byte[] bytes) {
-        try {
-            MessageDigest spare = SPARE_SHA.getAndSet(null);
-            MessageDigest sha = spare != null ? spare : MessageDigest.getInstance("SHA-256");
-            byte[] hash = sha.digest(bytes);
-            SPARE_SHA.setRelease(sha);
-            return hash;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        MessageDigest spare = SPARE_SHA.getAndSet(null);
+        MessageDigest sha = spare != null ? spare : Sha256.newDigest();
+        byte[] hash = sha.digest(bytes);
+        SPARE_SHA.setRelease(sha);
+        return hash;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.muster.node.backup.format;
 
+import io.muster.platform.Sha256;
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
@@ -16,7 +17,6 @@ import java.io.UTFDataFormatException;
 import java.security.DigestInputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,7 @@ public final class BackupFormat {
             BackupOptions options,
             Source source)
             throws IOException {
-        MessageDigest sha = sha256();
+        MessageDigest sha = Sha256.newDigest();
         OutputStream buffered = new BufferedOutputStream(target, BUFFER_BYTES);
         DataOutputStream out = new DataOutputStream(new DigestOutputStream(buffered, sha));
         BackupManifest manifest = BackupManifest.of(time, node, parts, options);
@@ -134,7 +134,7 @@ public final class BackupFormat {
      */
     public static Backup read(InputStream source, OutputStream copy, @Nullable BackupKeys keys, Sink sink) {
         CopyingStream copying = new CopyingStream(source, copy);
-        MessageDigest sha = sha256();
+        MessageDigest sha = Sha256.newDigest();
         DataInputStream in =
                 new DataInputStream(new DigestInputStream(new BufferedInputStream(copying, BUFFER_BYTES), sha));
         try {
@@ -210,14 +210,6 @@ public final class BackupFormat {
                 BackupException.Reason.DAMAGED,
                 "the backup is unusable: " + why + ". Copy it again, or use another backup",
                 cause);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform must have SHA-256", e);
-        }
     }
 
     /** An input stream that counts the bytes read through it and copies them to an output stream. */

@@ -1,6 +1,6 @@
 package io.muster.service.collection.internal;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.codes.ServiceCodes;
@@ -117,8 +117,7 @@ final class SharedLoads {
                     ? Waits.<@Nullable Result>result(load.result())
                     : null;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("the load of another caller", null);
+            throw Interruptions.whileAwaiting("the load of another caller");
         }
     }
 

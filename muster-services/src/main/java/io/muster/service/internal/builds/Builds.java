@@ -1,6 +1,6 @@
 package io.muster.service.internal.builds;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.NoQuorumException;
@@ -362,8 +362,7 @@ public final class Builds {
                 node.host().sleep(RETRY_AFTER);
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a member", null);
+            throw Interruptions.whileAwaiting("a member");
         }
     }
 

@@ -1,11 +1,11 @@
 package io.muster.service.internal.sql;
 
+import io.muster.platform.Sha256;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -46,17 +46,13 @@ public record SqlOperation(
 
     /** Returns 64 bits of the SHA-256 of some values. */
     public static long digest(Bytes... values) {
-        try {
-            MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            for (Bytes value : values) {
-                sha.update(
-                        ByteBuffer.allocate(Integer.BYTES).putInt(value.size()).array());
-                sha.update(value.array());
-            }
-            return ByteBuffer.wrap(sha.digest()).getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime lacks the mandatory SHA-256 algorithm", e);
+        MessageDigest sha = Sha256.newDigest();
+        for (Bytes value : values) {
+            sha.update(
+                    ByteBuffer.allocate(Integer.BYTES).putInt(value.size()).array());
+            sha.update(value.array());
         }
+        return ByteBuffer.wrap(sha.digest()).getLong();
     }
 
     /** Returns 64 bits of the SHA-256 of a text. */

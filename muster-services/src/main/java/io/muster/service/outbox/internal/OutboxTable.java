@@ -1,5 +1,6 @@
 package io.muster.service.outbox.internal;
 
+import java.util.ArrayList;
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.LogClock;
@@ -142,15 +143,11 @@ final class OutboxTable {
      */
     boolean beginAttempt(Row row) {
         long now = now();
-        return connections.update(
+        return updateLive(row, 
                 "update muster_outbox set doubt_since = case when doubts = 0 then ? else doubt_since end,"
                         + " doubts = doubts + 1, due = ?" + LIVE_ROW,
                 now,
-                now + HEAD_START.toMillis(),
-                cluster,
-                row.id().batch(),
-                row.id().position(),
-                row.keyNumber());
+                now + HEAD_START.toMillis());
     }
 
     /** Records that an attempt has failed temporarily, and makes the row due again after {@code delay}. */
@@ -161,14 +158,10 @@ final class OutboxTable {
             case KEY_SPENT -> "doubt_since = 0, doubts = 0, key_number = key_number + 1, ";
             default -> "";
         };
-        connections.update(
+        updateLive(row, 
                 "update muster_outbox set " + outcome + "due = ?, failure = ?" + LIVE_ROW,
                 now() + delay.toMillis(),
-                Names.shown(result.reason(), FAILURE_MAX),
-                cluster,
-                row.id().batch(),
-                row.id().position(),
-                row.keyNumber());
+                Names.shown(result.reason(), FAILURE_MAX));
     }
 
     /**
@@ -191,13 +184,9 @@ final class OutboxTable {
 
     /** Makes a row a dead letter, or returns false if another node has decided about it. */
     boolean bury(Row row, String reason) {
-        return connections.update(
+        return updateLive(row, 
                 "update muster_outbox set due = null, failure = ?" + LIVE_ROW,
-                Names.shown(reason, FAILURE_MAX),
-                cluster,
-                row.id().batch(),
-                row.id().position(),
-                row.keyNumber());
+                Names.shown(reason, FAILURE_MAX));
     }
 
     /**
@@ -219,12 +208,8 @@ final class OutboxTable {
 
     /** Deletes a row if only one attempt is in doubt, which is the caller's. No other can begin after the deletion. */
     boolean deleteAfterOnlyAttempt(Row row) {
-        return connections.update(
-                "delete from muster_outbox" + LIVE_ROW + " and doubts = 1",
-                cluster,
-                row.id().batch(),
-                row.id().position(),
-                row.keyNumber());
+        return updateLive(row, 
+                "delete from muster_outbox" + LIVE_ROW + " and doubts = 1");
     }
 
     boolean deleteDead(RowId id) {
@@ -284,5 +269,12 @@ final class OutboxTable {
                                 + Objects.toString(row.getString(5), "no attempt has ended")),
                 cluster);
         return new Survey(counts.rows(), counts.dead(), oldest.isEmpty() ? null : oldest.getFirst());
+    }
+
+    /** Runs a statement whose last parameters are those of {@link #LIVE_ROW}. */
+    private boolean updateLive(Row row, String sql, Object... first) {
+        List<Object> values = new ArrayList<>(List.of(first));
+        values.addAll(List.of(cluster, row.id().batch(), row.id().position(), row.keyNumber()));
+        return connections.update(sql, values.toArray());
     }
 }

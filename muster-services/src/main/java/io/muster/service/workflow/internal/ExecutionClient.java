@@ -1,6 +1,6 @@
 package io.muster.service.workflow.internal;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
@@ -215,8 +215,7 @@ class ExecutionClient implements WorkflowExecution {
         try {
             return awaitPublished(name, valueType, _ -> true, Duration.ZERO);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a read", null);
+            throw Interruptions.whileAwaiting("a read");
         }
     }
 

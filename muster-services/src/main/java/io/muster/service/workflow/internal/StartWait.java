@@ -1,6 +1,6 @@
 package io.muster.service.workflow.internal;
 
-import io.muster.CallInterruptedException;
+import io.muster.internal.Interruptions;
 import io.muster.ClusterStatus;
 import io.muster.Host;
 import io.muster.NotReadyException;
@@ -84,8 +84,7 @@ record StartWait(Host host, List<PendingStarts> pending, String type, String key
                 }
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CallInterruptedException("a read", null);
+            throw Interruptions.whileAwaiting("a read");
         }
     }
 

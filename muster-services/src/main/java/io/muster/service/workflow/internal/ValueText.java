@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.codec.TypeCodec;
 import io.muster.codec.view.JsonValues;
 import io.muster.codec.view.UntypedJson;
 import io.muster.json.Json;
@@ -43,8 +44,13 @@ public final class ValueText {
         }
     }
 
-    private String untyped(@Nullable Bytes bytes) {
-        return bytes == null ? "" : UntypedJson.of(bytes.array(), sensitive);
+    private String show(@Nullable TypeCodec<?> codec, @Nullable Bytes bytes) {
+        return bytes == null
+                ? ""
+                : firstOf(
+                        bytes,
+                        () -> codec == null ? null : JsonValues.toJson(codec, bytes.array(), sensitive),
+                        () -> UntypedJson.of(bytes.array(), sensitive));
     }
 
     /** Shows the input of a workflow. */
@@ -54,21 +60,13 @@ public final class ValueText {
             return firstOf(bytes, () -> MASKED, () -> MASKED);
         }
         WorkflowType type = catalog.workflow(workflow);
-        return firstOf(
-                bytes,
-                () -> type == null || bytes == null
-                        ? null
-                        : JsonValues.toJson(type.inputCodec(), bytes.array(), sensitive),
-                () -> untyped(bytes));
+        return show(type == null ? null : type.inputCodec(), bytes);
     }
 
     /** Shows the result of a workflow. */
     public String result(String workflow, Bytes bytes) {
         WorkflowType type = catalog.workflow(workflow);
-        return firstOf(
-                bytes,
-                () -> type == null ? null : JsonValues.toJson(type.resultCodec(), bytes.array(), sensitive),
-                () -> untyped(bytes));
+        return show(type == null ? null : type.resultCodec(), bytes);
     }
 
     /** Shows the arguments of an activity. */
@@ -85,10 +83,7 @@ public final class ValueText {
     /** Shows the result of an activity. */
     public String activityResult(String activity, Bytes bytes) {
         ActivityType type = catalog.activity(activity);
-        return firstOf(
-                bytes,
-                () -> type == null ? null : JsonValues.toJson(type.resultCodec(), bytes.array(), sensitive),
-                () -> untyped(bytes));
+        return show(type == null ? null : type.resultCodec(), bytes);
     }
 
     /** Shows a {@link Payloads.Signal}. */
@@ -97,13 +92,7 @@ public final class ValueText {
             return "";
         }
         Payloads.Signal signal = Payloads.Signal.of(envelope);
-        var codec = catalog.payloads().knownCodec(signal.type());
-        return firstOf(
-                signal.value(),
-                () -> codec == null
-                        ? null
-                        : JsonValues.toJson(codec, signal.value().array(), sensitive),
-                () -> untyped(signal.value()));
+        return show(catalog.payloads().knownCodec(signal.type()), signal.value());
     }
 
     /** Shows the answer to a request, or its refusal. */
