@@ -200,7 +200,8 @@ class FollowerTest {
     void aFollowerAnswersALeaderOfAnEarlierTermWithTheCurrentTerm() {
         Probe follower = new Probe(1, Probe.log(7, 0), 1, 2, 3);
         Message.HeartbeatReply reply = messages(
-                        follower.receive(new Message.Heartbeat(GROUP, 2, 1, 3, 1, 0, 0, false, false)), Message.HeartbeatReply.class)
+                        follower.receive(new Message.Heartbeat(GROUP, 2, 1, 3, 1, 0, 0, false, false)),
+                        Message.HeartbeatReply.class)
                 .getFirst();
         assertEquals(7, reply.term());
         assertEquals(0, reply.round(), "it answers no round: its receiver may count its own in term 7");
@@ -229,7 +230,13 @@ class FollowerTest {
     private static int ticksUntilCampaign(long self, int group) {
         Probe follower = new Probe(
                 new ReplicaConfig(
-                        self, group, Membership.ofVoters(1, 2, 3), Probe.TIMING, ReplicationLimits.DEFAULT, self, false),
+                        self,
+                        group,
+                        Membership.ofVoters(1, 2, 3),
+                        Probe.TIMING,
+                        ReplicationLimits.DEFAULT,
+                        self,
+                        false),
                 Restored.empty());
         follower.receive(new Message.Heartbeat(group, 3, self, 1, 1, 0, 0, false, false));
         follower.sync();

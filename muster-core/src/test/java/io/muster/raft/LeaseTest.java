@@ -230,7 +230,8 @@ class LeaseTest {
     @Test
     void aNodeThatDoesNotKnowItIsAVoterWithholdsItsVoteDuringALeaderLease() {
         Probe joining = new Probe(
-                new ReplicaConfig(1, GROUP, Membership.NONE, TIMING, ReplicationLimits.DEFAULT, 42, false), Restored.empty());
+                new ReplicaConfig(1, GROUP, Membership.NONE, TIMING, ReplicationLimits.DEFAULT, 42, false),
+                Restored.empty());
         joining.receive(new Message.Heartbeat(GROUP, 2, 1, 5, 1, 0, 0, true, false));
         joining.sync();
         assertTrue(messages(joining.receive(vote(6, false)), Message.VoteReply.class)

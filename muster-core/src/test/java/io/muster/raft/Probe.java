@@ -26,7 +26,8 @@ final class Probe {
 
     Probe(long self, Restored restored, ElectionTiming timing, long... voters) {
         this(
-                new ReplicaConfig(self, GROUP, Membership.ofVoters(voters), timing, ReplicationLimits.DEFAULT, 42, false),
+                new ReplicaConfig(
+                        self, GROUP, Membership.ofVoters(voters), timing, ReplicationLimits.DEFAULT, 42, false),
                 restored);
     }
 

@@ -51,7 +51,8 @@ class ReadIndexTest {
     void aFollowerRequestsTheReadIndexFromItsLeader() {
         Probe follower = new Probe(1, Probe.log(4, 0), 1, 2, 3);
         assertEquals(
-                List.of(new Effect.RefuseRead(5, new Refusal.NotLeader(0))), follower.step(new Input.ReadAsked(5, false)));
+                List.of(new Effect.RefuseRead(5, new Refusal.NotLeader(0))),
+                follower.step(new Input.ReadAsked(5, false)));
         follower.receive(new Message.Heartbeat(GROUP, 2, 1, 4, 1, 0, 0, false, false));
         assertEquals(
                 List.of(new Effect.Send(new Message.ReadIndex(GROUP, 1, 2, 4, 6, false))),
@@ -98,7 +99,8 @@ class ReadIndexTest {
         Probe leader = Probe.fresh(1).lead(2);
         leader.receive(leader.ack(2, 1));
         for (int read = 1; read <= 4; read++) {
-            List<Message.Heartbeat> all = messages(leader.step(new Input.ReadAsked(read, false)), Message.Heartbeat.class);
+            List<Message.Heartbeat> all =
+                    messages(leader.step(new Input.ReadAsked(read, false)), Message.Heartbeat.class);
             assertEquals(2, all.size());
             leader.receive(leader.beatReply(3, all.getFirst(), 1));
             leader.receive(leader.beatReply(2, all.getFirst(), 1));

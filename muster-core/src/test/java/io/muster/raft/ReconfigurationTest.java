@@ -228,7 +228,8 @@ class ReconfigurationTest {
         ElectionTiming never = new ElectionTiming(10, 100, 50, 0, 0, 0);
         Replica observer = new Replica(
                 new ReplicaConfig(2, GROUP, Membership.ofVoters(1, 2, 3), never, ReplicationLimits.DEFAULT, 1, false),
-                Probe.log(1, 1, 1), 0);
+                Probe.log(1, 1, 1),
+                0);
         Effects effects = new Effects();
         for (int i = 1; i < 2_000; i++) {
             observer.step(new Input.Tick(i), effects);

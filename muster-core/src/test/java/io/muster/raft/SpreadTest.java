@@ -14,7 +14,13 @@ class SpreadTest {
         ElectionTiming timing = new ElectionTiming(30, 300, 150);
         return new ReplicaState(
                         new ReplicaConfig(
-                                self, group, Membership.ofVoters(1, 2, 3), timing, ReplicationLimits.DEFAULT, self, false),
+                                self,
+                                group,
+                                Membership.ofVoters(1, 2, 3),
+                                timing,
+                                ReplicationLimits.DEFAULT,
+                                self,
+                                false),
                         Restored.empty(),
                         SPREAD)
                 .campaignDelayTicks();

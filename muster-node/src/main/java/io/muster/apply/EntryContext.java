@@ -1,9 +1,9 @@
 package io.muster.apply;
 
-import io.muster.codec.msgpack.Digests;
 import io.muster.ApplyContext;
 import io.muster.CommandId;
 import io.muster.apply.entry.Envelope;
+import io.muster.codec.msgpack.Digests;
 import io.muster.platform.KeyedRandom;
 import io.muster.scope.ReplayScope;
 import java.time.Instant;

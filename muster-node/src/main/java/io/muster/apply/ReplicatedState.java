@@ -1,6 +1,5 @@
 package io.muster.apply;
 
-import io.muster.codec.msgpack.Digests;
 import io.muster.ApplyContext;
 import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
@@ -13,6 +12,7 @@ import io.muster.apply.entry.Stored;
 import io.muster.apply.handler.HandlerTraits;
 import io.muster.apply.keys.IdempotencyKeys;
 import io.muster.apply.keys.OmittedKeys;
+import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.Packer;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;

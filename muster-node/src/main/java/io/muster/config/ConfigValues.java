@@ -284,7 +284,8 @@ public final class ConfigValues {
         }
         try {
             N number = parser.apply(value);
-            if (number.doubleValue() >= key.definition().low() && number.doubleValue() <= key.definition().high()) {
+            if (number.doubleValue() >= key.definition().low()
+                    && number.doubleValue() <= key.definition().high()) {
                 return number;
             }
             error(ConfigCodes.BAD_VALUE, key, outOfRange(value, key));

@@ -34,6 +34,7 @@ public record TransportConfig(
 
     /** Creates a configuration with the default timeouts, size limits and connection limits. */
     public static TransportConfig of(String host, int port, LocalNode node) {
-        return new TransportConfig(host, port, node, LinkTiming.DEFAULT, LinkBounds.DEFAULT, HandshakePolicy.OPEN, null, null);
+        return new TransportConfig(
+                host, port, node, LinkTiming.DEFAULT, LinkBounds.DEFAULT, HandshakePolicy.OPEN, null, null);
     }
 }

@@ -147,7 +147,24 @@ public record HandshakeInfo(
 
     /** The placeholder for a handshake that says nothing about the node's data directory or role. */
     public static final HandshakeInfo NONE = new HandshakeInfo(
-            0, 0, "", 1, Admission.NOTHING, 0, false, List.of(), 0, false, 0, List.of(), List.of(), Set.of(), 0, ClusterTraits.NONE, Map.of(), Map.of());
+            0,
+            0,
+            "",
+            1,
+            Admission.NOTHING,
+            0,
+            false,
+            List.of(),
+            0,
+            false,
+            0,
+            List.of(),
+            List.of(),
+            Set.of(),
+            0,
+            ClusterTraits.NONE,
+            Map.of(),
+            Map.of());
 
     /** Copies the lists and validates the values, which may come from an untrusted peer. */
     public HandshakeInfo {

@@ -34,8 +34,8 @@ class BulkFormatTest {
     private static ReplicatedState reloaded(ReplicatedState state) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         state.save(out);
-        return new ReplicatedState(
-                "g", CommandHandler.NONE, ApplyLimits.DEFAULT).load(new ByteArrayInputStream(out.toByteArray()));
+        return new ReplicatedState("g", CommandHandler.NONE, ApplyLimits.DEFAULT)
+                .load(new ByteArrayInputStream(out.toByteArray()));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.muster.apply;
 
-import io.muster.codec.msgpack.Digests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +9,7 @@ import io.muster.apply.entry.Fingerprint;
 import io.muster.apply.handler.HandlerTraits;
 import io.muster.apply.typed.TypedStateMachine;
 import io.muster.bytecode.ReleaseFingerprint;
+import io.muster.codec.msgpack.Digests;
 import io.muster.release.ApplicationCode;
 import io.muster.release.CodeOutline;
 import io.muster.release.LocalRelease;

@@ -140,8 +140,8 @@ class SavedStateTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         journal.state.save(bytes);
         Journal other = new Journal();
-        ReplicatedState restored = new ReplicatedState(
-                "default", other, ApplyLimits.DEFAULT).load(new ByteArrayInputStream(bytes.toByteArray()));
+        ReplicatedState restored = new ReplicatedState("default", other, ApplyLimits.DEFAULT)
+                .load(new ByteArrayInputStream(bytes.toByteArray()));
         Entry again = new Entry(3, 1, EntryKind.COMMAND, journal.log.get(1).payload());
         Applied applied = restored.apply(again);
         assertEquals(Applied.Kind.DUPLICATE, applied.kind());
@@ -184,8 +184,8 @@ class SavedStateTest {
                 "unreadable state: section log: the state belongs to group g, not to other",
                 assertThrows(
                                 UnreadableStateException.class,
-                                () -> new ReplicatedState(
-                                        "other", new Tally(false), SMALL).load(new ByteArrayInputStream(bytes)))
+                                () -> new ReplicatedState("other", new Tally(false), SMALL)
+                                        .load(new ByteArrayInputStream(bytes)))
                         .getMessage());
         assertEquals(
                 "unreadable state: section sessions has version 2, this node reads 1; upgrade this node",
@@ -261,7 +261,8 @@ class SavedStateTest {
             InputStream broken = new FailingAfter(bytes, good, planted);
             assertSame(
                     planted,
-                    assertThrows(IOException.class, () -> new ReplicatedState("g", new Tally(false), SMALL).load(broken)));
+                    assertThrows(
+                            IOException.class, () -> new ReplicatedState("g", new Tally(false), SMALL).load(broken)));
         }
     }
 

@@ -133,7 +133,7 @@ class DigestTest {
             lines.add("digest " + codec.digest(value));
             lines.add("digest " + codec.digest(codec.copy(value)));
         }
-        
+
         return lines;
     }
 

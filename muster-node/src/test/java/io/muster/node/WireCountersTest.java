@@ -1,6 +1,5 @@
 package io.muster.node;
 
-import io.muster.spi.Storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +11,7 @@ import io.muster.node.storage.InitialVoters;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
+import io.muster.spi.Storage;
 import io.muster.testing.scale.ScaledTimeout;
 import io.muster.testing.scale.Timeouts;
 import io.muster.wire.ClusterId;
@@ -54,7 +54,8 @@ class WireCountersTest {
         cluster = Cluster.of(directory, 3);
         for (int i = 0; i < 3; i++) {
             Map<String, CommandHandler> groups = Map.of(Cluster.GROUP, new Journal());
-            nodes.add(new NodeAssembly(cluster.config(i), groups, Map.of(), 0, NodeEnvironment.REAL, Storage.STANDARD).start());
+            nodes.add(new NodeAssembly(cluster.config(i), groups, Map.of(), 0, NodeEnvironment.REAL, Storage.STANDARD)
+                    .start());
         }
         nodes.getFirst().awaitLeader(Cluster.GROUP, Cluster.TIMEOUT);
         write("before");

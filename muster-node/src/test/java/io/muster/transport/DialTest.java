@@ -34,7 +34,9 @@ class DialTest {
 
     private static TransportConfig config(String nodeId, int port, long incarnation) {
         return TransportConfig.of(
-                "127.0.0.1", port, new LocalNode(nodeId, LoopbackTransports.CLUSTER, List.of(), "test", incarnation, 0));
+                "127.0.0.1",
+                port,
+                new LocalNode(nodeId, LoopbackTransports.CLUSTER, List.of(), "test", incarnation, 0));
     }
 
     @Test
@@ -220,7 +222,8 @@ class DialTest {
     void aNodeRefusesANodeIdQueryFromAnotherCluster() {
         Member n1 = transports.start("n1");
         Member other = transports.start(
-                TransportConfig.of("127.0.0.1", 0, new LocalNode("n2", LoopbackTransports.CLUSTER, List.of(), "other", 1, 0)),
+                TransportConfig.of(
+                        "127.0.0.1", 0, new LocalNode("n2", LoopbackTransports.CLUSTER, List.of(), "other", 1, 0)),
                 Resolver.SYSTEM);
         n1.transport.peers(List.of(PeerAddress.unnamed("127.0.0.1", other.transport.port())));
         transports.until(() -> n1.stats().refusals(DisconnectReason.WRONG_CLUSTER) > 0, "refused");

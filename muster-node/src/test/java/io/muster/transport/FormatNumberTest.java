@@ -1,12 +1,11 @@
 package io.muster.transport;
 
-import io.muster.node.fixture.Hellos;
-import java.util.Map;
-import io.muster.wire.ClusterTraits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.node.fixture.Hellos;
+import io.muster.wire.ClusterTraits;
 import io.muster.wire.FormatNumber;
 import io.muster.wire.FrameKind;
 import io.muster.wire.Greeting;
@@ -14,6 +13,7 @@ import io.muster.wire.HandshakeInfo;
 import io.muster.wire.Hello;
 import io.muster.wire.HelloCodec;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +25,27 @@ class FormatNumberTest {
     private static Hello released(int lane, long directoryId, int format) {
         List<String> none = List.of();
         HandshakeInfo.Admission nothing = HandshakeInfo.Admission.NOTHING;
-        return received(Hellos.with(RawClient.greeting("n2").lane(lane).format(format).hello(), new HandshakeInfo(
-                        directoryId, 1, "", 1, nothing, 0, false, none, 0, false, 0, none, List.of(), Set.of(), 0, ClusterTraits.NONE, Map.of(), Map.of())));
+        return received(Hellos.with(
+                RawClient.greeting("n2").lane(lane).format(format).hello(),
+                new HandshakeInfo(
+                        directoryId,
+                        1,
+                        "",
+                        1,
+                        nothing,
+                        0,
+                        false,
+                        none,
+                        0,
+                        false,
+                        0,
+                        none,
+                        List.of(),
+                        Set.of(),
+                        0,
+                        ClusterTraits.NONE,
+                        Map.of(),
+                        Map.of())));
     }
 
     private static Hello received(Hello sent) {

@@ -190,12 +190,15 @@ class HandshakeTest {
         TransportConfig usual = LoopbackTransports.config(LoopbackTransports.node("n2"));
         LinkTiming slower = LinkTiming.of(Duration.ofMillis(500), Duration.ofSeconds(5), Duration.ofSeconds(2));
         Member n2 = transports.start(
-                new TransportConfig("127.0.0.1", 0, usual.node(), slower, usual.bounds(), HandshakePolicy.OPEN, null, null), Resolver.SYSTEM);
+                new TransportConfig(
+                        "127.0.0.1", 0, usual.node(), slower, usual.bounds(), HandshakePolicy.OPEN, null, null),
+                Resolver.SYSTEM);
         n2.transport.peers(List.of(n1.address()));
         n1.transport.peers(List.of(n3.address(), n2.address()));
         transports.until(() -> n1.sees(n2) && n2.sees(n1), "connected all the same");
         Hello theirs = RawClient.hello("n2", 0, 1);
-        TransportConfig mine = new TransportConfig("h", 1, usual.node(), slower, usual.bounds(), HandshakePolicy.OPEN, null, null);
+        TransportConfig mine =
+                new TransportConfig("h", 1, usual.node(), slower, usual.bounds(), HandshakePolicy.OPEN, null, null);
         assertEquals(
                 "heartbeat interval in ms is 500 here and 300 there,"
                         + " election timeout in ms is 5000 here and 3000 there",

@@ -122,7 +122,15 @@ final class LoopbackTransports implements AutoCloseable {
     Member start(String nodeId, UnaryOperator<LinkBounds> bounds) {
         TransportConfig usual = config(node(nodeId));
         return start(
-                new TransportConfig(usual.host(), 0, usual.node(), usual.timing(), bounds.apply(usual.bounds()), HandshakePolicy.OPEN, null, null),
+                new TransportConfig(
+                        usual.host(),
+                        0,
+                        usual.node(),
+                        usual.timing(),
+                        bounds.apply(usual.bounds()),
+                        HandshakePolicy.OPEN,
+                        null,
+                        null),
                 Resolver.SYSTEM);
     }
 

@@ -239,7 +239,6 @@ class NioTransportTest {
         transports.until(() -> n1.transport.connected(NodeKey.of("n2")), "connected");
         second.reset();
         transports.until(() -> n1.facts.contains("disconnected n2 RESET"), "reset seen");
-        
     }
 
     @Test

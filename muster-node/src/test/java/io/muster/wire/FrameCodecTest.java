@@ -178,7 +178,8 @@ class FrameCodecTest {
 
     @Test
     void aVoteRequestWhoseLastLogTermExceedsTheRequestsTermIsRejected() {
-        byte[] vote = Samples.encode(new Message.Vote(1, Samples.FROM, Samples.TO, 5, false, 1, new EntryId(3, 6), false));
+        byte[] vote =
+                Samples.encode(new Message.Vote(1, Samples.FROM, Samples.TO, 5, false, 1, new EntryId(3, 6), false));
         assertReason(FrameException.Reason.BAD_VALUE, () -> Samples.decode(vote));
     }
 

@@ -1,11 +1,10 @@
 package io.muster.wire;
 
-import io.muster.node.fixture.Hellos;
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.node.fixture.Hellos;
 import io.muster.record.RecordFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -122,7 +122,10 @@ class HostileBytesTest {
                 Collections.nCopies(64, "12345678"),
                 Collections.nCopies(31, Long.MIN_VALUE),
                 IntStream.range(0, HandshakeInfo.COMMANDS_MAX).boxed().collect(Collectors.toSet()),
-                0, ClusterTraits.NONE, Map.of(), Map.of());
+                0,
+                ClusterTraits.NONE,
+                Map.of(),
+                Map.of());
         Hello hello = Hellos.with(greeting.hello(), info);
         assertEquals(hello, HelloCodec.decode(HelloCodec.encode(hello, FrameKind.HELLO)));
     }

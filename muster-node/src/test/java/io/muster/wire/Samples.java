@@ -159,18 +159,71 @@ public final class Samples {
                 "hello-passport",
                 hello(
                         FrameKind.HELLO,
-                        new HandshakeInfo(-5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any, 0, ClusterTraits.NONE, Map.of(), Map.of())));
+                        new HandshakeInfo(
+                                -5,
+                                3,
+                                "h1:9993",
+                                0,
+                                vote,
+                                0,
+                                true,
+                                two,
+                                0,
+                                false,
+                                0,
+                                no,
+                                first,
+                                any,
+                                0,
+                                ClusterTraits.NONE,
+                                Map.of(),
+                                Map.of())));
         all.put(
                 "hello-named",
                 hello(
                         FrameKind.HELLO,
-                        new HandshakeInfo(9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any, 0, ClusterTraits.NONE, Map.of(), Map.of())));
+                        new HandshakeInfo(
+                                9,
+                                4,
+                                "h1:9993",
+                                2,
+                                none,
+                                77,
+                                true,
+                                no,
+                                0,
+                                true,
+                                0,
+                                no,
+                                first,
+                                any,
+                                0,
+                                ClusterTraits.NONE,
+                                Map.of(),
+                                Map.of())));
         all.put(
                 "hello-voter",
                 hello(
                         FrameKind.HELLO_OK,
                         new HandshakeInfo(
-                                9, 4, "h1:9993", 2, none, 0, true, List.of("h2:1"), 3, false, 0, no, first, any, 0, ClusterTraits.NONE, Map.of(), Map.of())));
+                                9,
+                                4,
+                                "h1:9993",
+                                2,
+                                none,
+                                0,
+                                true,
+                                List.of("h2:1"),
+                                3,
+                                false,
+                                0,
+                                no,
+                                first,
+                                any,
+                                0,
+                                ClusterTraits.NONE,
+                                Map.of(),
+                                Map.of())));
         all.putAll(hellosOfLaterVersions());
         return all;
     }
@@ -200,7 +253,10 @@ public final class Samples {
                                 List.of(),
                                 List.of(),
                                 Set.of(),
-                                1_800_000_000_000L, ClusterTraits.NONE, Map.of(), Map.of())));
+                                1_800_000_000_000L,
+                                ClusterTraits.NONE,
+                                Map.of(),
+                                Map.of())));
         return all;
     }
 
@@ -224,7 +280,10 @@ public final class Samples {
                         labels,
                         incarnations,
                         commands,
-                        0, ClusterTraits.NONE, Map.of(), Map.of()));
+                        0,
+                        ClusterTraits.NONE,
+                        Map.of(),
+                        Map.of()));
     }
 
     private static byte[] hello(FrameKind kind, HandshakeInfo info) {

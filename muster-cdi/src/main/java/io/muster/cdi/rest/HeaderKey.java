@@ -1,8 +1,8 @@
 package io.muster.cdi.rest;
 
-import io.muster.platform.Sha256;
 import io.muster.WriteOptions;
 import io.muster.codes.NodeCodes;
+import io.muster.platform.Sha256;
 import jakarta.ws.rs.BadRequestException;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.core.MediaType;

@@ -38,6 +38,8 @@ public final class GenericType {
         for (int left = Integer.parseInt(words.next()); left > 0; left--) {
             parts.add(next(words, user));
         }
-        return parts.isEmpty() || parts.size() != type.getTypeParameters().length ? type : new TypeVariables.Bound(type, type.getDeclaringClass(), parts);
+        return parts.isEmpty() || parts.size() != type.getTypeParameters().length
+                ? type
+                : new TypeVariables.Bound(type, type.getDeclaringClass(), parts);
     }
 }

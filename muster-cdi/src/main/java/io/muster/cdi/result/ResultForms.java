@@ -1,9 +1,9 @@
 package io.muster.cdi.result;
 
-import io.muster.codec.type.TypeVariables;
 import io.muster.bytecode.Classes;
 import io.muster.codec.ResultForm;
 import io.muster.codec.type.Resolved;
+import io.muster.codec.type.TypeVariables;
 import io.muster.scope.ReplayScope;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;

@@ -68,7 +68,6 @@ public record Applied(long index, long term, Kind kind, byte[] result, long firs
         }
     }
 
-
     /**
      * Returns a placeholder result of kind {@link Kind#NOTHING} for a committed entry that this replica skipped by
      * installing a snapshot. The real result of that entry is unknown on this replica.

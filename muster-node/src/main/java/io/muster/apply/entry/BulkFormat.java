@@ -1,10 +1,10 @@
 package io.muster.apply.entry;
 
-import io.muster.codec.msgpack.Digests;
 import io.muster.BulkResult;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
 import io.muster.codec.PortableDigest;
+import io.muster.codec.msgpack.Digests;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

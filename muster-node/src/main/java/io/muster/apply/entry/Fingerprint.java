@@ -1,7 +1,7 @@
 package io.muster.apply.entry;
 
-import io.muster.codec.msgpack.Digests;
 import io.muster.bytecode.Hashes;
+import io.muster.codec.msgpack.Digests;
 import java.nio.ByteBuffer;
 
 /**

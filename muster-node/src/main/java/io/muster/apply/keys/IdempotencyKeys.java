@@ -1,6 +1,5 @@
 package io.muster.apply.keys;
 
-import io.muster.platform.Sha256;
 import io.muster.apply.entry.Applied;
 import io.muster.apply.entry.ApplyLimits;
 import io.muster.apply.entry.Envelope;
@@ -8,6 +7,7 @@ import io.muster.apply.entry.Stored;
 import io.muster.apply.handler.HandlerTraits;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.platform.Sha256;
 import io.muster.spi.CommandHandler;
 import java.security.MessageDigest;
 import java.time.Duration;

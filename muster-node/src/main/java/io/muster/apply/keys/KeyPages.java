@@ -1,9 +1,9 @@
 package io.muster.apply.keys;
 
-import io.muster.codec.msgpack.Digests;
 import io.muster.apply.entry.Applied;
 import io.muster.apply.entry.Envelope;
 import io.muster.apply.entry.Stored;
+import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.muster.apply.keys;
 
-import io.muster.platform.Sha256;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.platform.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

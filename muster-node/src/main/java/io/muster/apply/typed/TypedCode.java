@@ -1,6 +1,5 @@
 package io.muster.apply.typed;
 
-import io.muster.codec.msgpack.Digests;
 import io.muster.ApplyContext;
 import io.muster.StateMachine;
 import io.muster.apply.entry.Fingerprint;
@@ -8,6 +7,7 @@ import io.muster.bytecode.ApplicationContent;
 import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.state.LiveState;
@@ -105,9 +105,8 @@ record TypedCode(
             calls.put("the result", List.of(results));
         }
         String version = machine.codeVersion();
-        long reach = version == null
-                ? 0
-                : Digests.then(ReleaseFingerprint.of(machine.getClass()), Fingerprint.of(version));
+        long reach =
+                version == null ? 0 : Digests.then(ReleaseFingerprint.of(machine.getClass()), Fingerprint.of(version));
         StoredTypes stored = StoredTypes.of(
                 state instanceof MachineState.ByFields saved ? saved.fields().places("the field ") : new TreeMap<>());
         return new CodeOutline(

@@ -1,6 +1,5 @@
 package io.muster.apply.typed;
 
-import io.muster.codec.msgpack.Digests;
 import io.muster.ApplicationFailedException;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
@@ -16,6 +15,7 @@ import io.muster.codec.CommandSchema;
 import io.muster.codec.FailureDetails;
 import io.muster.codec.RecentFailures;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Unpacker;

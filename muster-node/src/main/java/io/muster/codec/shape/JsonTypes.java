@@ -1,11 +1,11 @@
 package io.muster.codec.shape;
 
-import io.muster.codec.type.TypeVariables;
 import io.muster.StoredAsJson;
 import io.muster.codec.type.CodecProblem;
 import io.muster.codec.type.JsonLibraries;
 import io.muster.codec.type.Resolved;
 import io.muster.codec.type.SignaturePath;
+import io.muster.codec.type.TypeVariables;
 import io.muster.spi.JsonBinding;
 import java.lang.reflect.Type;
 import java.util.Collection;
@@ -53,7 +53,9 @@ final class JsonTypes {
     private static Type typeOf(Resolved type) {
         return type.raw().isArray() || type.arguments().isEmpty()
                 ? type.raw()
-                : new TypeVariables.Bound(type.raw(), type.raw().getDeclaringClass(),
+                : new TypeVariables.Bound(
+                        type.raw(),
+                        type.raw().getDeclaringClass(),
                         type.arguments().stream().map(JsonTypes::typeOf).toList());
     }
 }

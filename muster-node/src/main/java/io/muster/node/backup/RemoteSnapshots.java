@@ -1,10 +1,10 @@
 package io.muster.node.backup;
 
-import io.muster.internal.Interruptions;
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.RequestException;
 import io.muster.Requests;
+import io.muster.internal.Interruptions;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.MemberInfo;

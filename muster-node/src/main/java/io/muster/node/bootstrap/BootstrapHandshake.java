@@ -1,16 +1,16 @@
 package io.muster.node.bootstrap;
 
-import java.util.Map;
-import io.muster.wire.ClusterTraits;
 import io.muster.MusterConfig;
 import io.muster.node.peer.RecentRejections;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.HandshakePolicy;
 import io.muster.transport.PeerAddress;
+import io.muster.wire.ClusterTraits;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.Hello;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,24 @@ public final class BootstrapHandshake implements HandshakePolicy {
     public HandshakeInfo info(long peer, @Nullable Hello theirs) {
         int voters = bootstraps() ? known : 0;
         return new HandshakeInfo(
-                0, 0, "", 1, admission, 0, false, List.of(), voters, false, 0, labels, List.of(), Set.of(), 0, ClusterTraits.NONE, Map.of(), Map.of());
+                0,
+                0,
+                "",
+                1,
+                admission,
+                0,
+                false,
+                List.of(),
+                voters,
+                false,
+                0,
+                labels,
+                List.of(),
+                Set.of(),
+                0,
+                ClusterTraits.NONE,
+                Map.of(),
+                Map.of());
     }
 
     boolean bootstraps() {

@@ -1,11 +1,11 @@
 package io.muster.node.client;
 
-import io.muster.internal.Interruptions;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.ReadTimeoutException;
 import io.muster.duty.Mailbox;
+import io.muster.internal.Interruptions;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.CallSlots;

@@ -1,12 +1,12 @@
 package io.muster.node.client;
 
-import io.muster.internal.Interruptions;
 import io.muster.Conditions;
 import io.muster.Member;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.OverloadedException;
+import io.muster.internal.Interruptions;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.LockedSection;
 import io.muster.node.events.NoticeHub;

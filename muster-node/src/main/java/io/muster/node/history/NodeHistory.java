@@ -1,6 +1,5 @@
 package io.muster.node.history;
 
-import io.muster.internal.Interruptions;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.ServiceException;
@@ -8,6 +7,7 @@ import io.muster.apply.handler.HandlerTraits;
 import io.muster.heap.HeapBudget;
 import io.muster.inspect.History;
 import io.muster.inspect.Rewindable;
+import io.muster.internal.Interruptions;
 import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.BuildsFile;
 import io.muster.node.divergence.ReplicaBuilds;

@@ -140,12 +140,12 @@ final class StandingExchange {
     void onReport(long peer, Payload report) {
         try {
             Unpacker in = new Unpacker(report.toArray());
-            String kind = in.string();
+            in.skip();
             ReplicaStanding.Verdict verdict = ReplicaStanding.Verdict.valueOf(in.string());
-            ReplicaStanding.Kind exact = ReplicaStanding.Kind.valueOf(in.remaining() > 0 ? in.string() : kind);
-            boolean lags = in.remaining() > 0 && in.bool();
-            long release = in.remaining() > 0 ? in.integer() : 0;
-            exact = in.remaining() > 0 && in.bool() ? ReplicaStanding.Kind.DEFERRING : exact;
+            ReplicaStanding.Kind exact = ReplicaStanding.Kind.valueOf(in.string());
+            boolean lags = in.bool();
+            long release = in.integer();
+            exact = in.bool() ? ReplicaStanding.Kind.DEFERRING : exact;
             long now = group.environment().nanoTime();
             group.state().peers().record(peer, new ReplicaStanding(exact, verdict), now);
             group.state().peers().recordBehind(peer, lags, release, now);

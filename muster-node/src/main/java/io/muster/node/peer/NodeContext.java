@@ -50,8 +50,8 @@ public final class NodeContext implements NodePorts {
         this.knownMembers = addresses.knownMembers();
         this.addresses = addresses;
         this.transport = transport;
-        this.failureDetector =
-                new FailureDetector(config, transport, new TickClock(0, config.timing(), true).silence(config.timing()));
+        this.failureDetector = new FailureDetector(
+                config, transport, new TickClock(0, config.timing(), true).silence(config.timing()));
         this.health = health;
         this.metrics = metrics;
         this.peerAdmission = peerAdmission;

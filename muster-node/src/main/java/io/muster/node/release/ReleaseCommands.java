@@ -1,9 +1,9 @@
 package io.muster.node.release;
 
-import io.muster.internal.Interruptions;
 import io.muster.ServiceException;
 import io.muster.ServiceException.Reason;
 import io.muster.codes.NodeCodes;
+import io.muster.internal.Interruptions;
 import io.muster.node.call.LockedSection;
 import io.muster.node.state.ReleaseTasks;
 import io.muster.node.state.ReleaseView;

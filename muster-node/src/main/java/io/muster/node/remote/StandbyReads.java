@@ -1,12 +1,12 @@
 package io.muster.node.remote;
 
-import io.muster.internal.Interruptions;
 import io.muster.MusterException;
 import io.muster.Requests;
 import io.muster.ServiceException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codes.NodeCodes;
+import io.muster.internal.Interruptions;
 import io.muster.node.call.LockedSection;
 import io.muster.node.client.ReadRouter;
 import io.muster.node.state.NoLocalStateException;

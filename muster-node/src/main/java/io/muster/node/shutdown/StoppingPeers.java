@@ -77,8 +77,7 @@ public final class StoppingPeers {
 
     /**
      * Returns whether a peer has reported that it is shutting down. Until it has, this method periodically sends the
-     * peer a query, without waiting for the reply. Always returns false for a peer whose Muster version does not
-     * support the query.
+     * peer a query, without waiting for the reply.
      */
     public boolean contains(String peer) {
         Asked<Boolean> answer = answers.get(peer);

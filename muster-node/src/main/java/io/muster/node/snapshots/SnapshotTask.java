@@ -66,11 +66,11 @@ public sealed interface SnapshotTask {
      *
      * @param idle whether a delta will do, because only the next start needs this state
      */
-    record Save(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state, boolean idle) implements SnapshotTask {
+    record Save(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state, boolean idle)
+            implements SnapshotTask {
         public Save(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state) {
             this(group, mark, progress, state, false);
         }
-
 
         /** Creates the task for the state of an idle group. */
         public static Save ofIdle(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state) {
@@ -79,7 +79,8 @@ public sealed interface SnapshotTask {
     }
 
     /** A request to sync and commit a snapshot file whose content has already been written. */
-    record Finish(int group, SnapshotMark mark, SnapshotProgress progress, SnapshotWriter written) implements SnapshotTask {}
+    record Finish(int group, SnapshotMark mark, SnapshotProgress progress, SnapshotWriter written)
+            implements SnapshotTask {}
 
     /** A request to delete a group's delta durably, after the saves that are under way. */
     record DiscardDelta(int group, CompletableFuture<@Nullable Void> done) implements SnapshotTask {

@@ -163,7 +163,9 @@ public final class Applier implements Duty {
         int size = task.entries().size();
         for (int from = 0, to; from < size; from = to) {
             long first = task.entries().get(from).index();
-            int admitted = stopped.holds(task.group()) ? 0 : admitted(task.state(), task.entries().subList(from, size));
+            int admitted = stopped.holds(task.group())
+                    ? 0
+                    : admitted(task.state(), task.entries().subList(from, size));
             if (admitted == 0) {
                 stopped.add(task.slice(from, size));
                 return;
@@ -279,7 +281,9 @@ public final class Applier implements Duty {
      */
     private int apply(ApplyTask.Entries task) {
         int covered = task.state().restored().covered(task.entries());
-        List<Entry> fresh = covered == 0 ? task.entries() : task.entries().subList(covered, task.entries().size());
+        List<Entry> fresh = covered == 0
+                ? task.entries()
+                : task.entries().subList(covered, task.entries().size());
         long began = applyProgress.now();
         Applied[] results = applyAndObserve(task.state(), fresh);
         long nanos = applyProgress.now() - began;

@@ -24,7 +24,11 @@ public sealed interface ApplyTask {
      *     element is null if no caller awaits that entry
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Entries(int group, GroupStateMachine state, List<Entry> entries, @Nullable Waiter[] waiters) implements ApplyTask {
+    record Entries(
+            int group,
+            GroupStateMachine state,
+            List<Entry> entries,
+            @Nullable Waiter[] waiters) implements ApplyTask {
         public long lastIndex() {
             return entries.getLast().index();
         }
@@ -49,7 +53,8 @@ public sealed interface ApplyTask {
      * @param mark a stored snapshot to restore first, or null
      * @param saves whether to take a snapshot soon, which shortens the next rebuild
      */
-    record Resume(int group, GroupStateMachine state, @Nullable SnapshotMark mark, boolean saves) implements ApplyTask {}
+    record Resume(
+            int group, GroupStateMachine state, @Nullable SnapshotMark mark, boolean saves) implements ApplyTask {}
 
     /**
      * A request to discard a group's state, because the group was deleted or this node drops its replica.
@@ -57,7 +62,8 @@ public sealed interface ApplyTask {
      * @param emptied the callback to run after the group's state has been reset and its snapshots have been deleted. It
      *     is set when only this node's replica is removed, and null when the whole group is deleted
      */
-    record Forget(int group, GroupStateMachine state, @Nullable Runnable emptied) implements ApplyTask {}
+    record Forget(
+            int group, GroupStateMachine state, @Nullable Runnable emptied) implements ApplyTask {}
 
     /**
      * A task that replaces a group's state with the content of a stored snapshot.
@@ -74,5 +80,9 @@ public sealed interface ApplyTask {
      * A task that delivers a peer's message to the group's divergence detector, which compares the states of the
      * replicas. A null payload only reports that the peer has connected.
      */
-    record FromPeer(int group, GroupStateMachine state, long peer, @Nullable Payload payload) implements ApplyTask {}
+    record FromPeer(
+            int group,
+            GroupStateMachine state,
+            long peer,
+            @Nullable Payload payload) implements ApplyTask {}
 }

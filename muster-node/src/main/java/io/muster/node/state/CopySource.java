@@ -1,9 +1,9 @@
 package io.muster.node.state;
 
-import io.muster.internal.Interruptions;
 import io.muster.Host;
 import io.muster.ReadTimeoutException;
 import io.muster.duty.Mailbox;
+import io.muster.internal.Interruptions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

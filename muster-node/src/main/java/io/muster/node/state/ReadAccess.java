@@ -1,10 +1,10 @@
 package io.muster.node.state;
 
-import io.muster.internal.Interruptions;
 import io.muster.ClusterStatus.Phase;
 import io.muster.GroupException;
 import io.muster.NotReadyException;
 import io.muster.ReadTimeoutException;
+import io.muster.internal.Interruptions;
 import io.muster.node.threads.NodeEnvironment;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.muster.node.state;
 
-import io.muster.internal.Interruptions;
 import io.muster.apply.handler.HandlerTraits;
+import io.muster.internal.Interruptions;
 import io.muster.node.call.LockedSection;
 import io.muster.release.ApplicationCode;
 import java.io.ByteArrayInputStream;

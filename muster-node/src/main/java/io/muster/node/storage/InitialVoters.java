@@ -1,8 +1,8 @@
 package io.muster.node.storage;
 
-import io.muster.platform.Sha256;
 import io.muster.MusterConfig;
 import io.muster.node.peer.MemberInfo;
+import io.muster.platform.Sha256;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Membership;

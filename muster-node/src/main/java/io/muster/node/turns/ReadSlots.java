@@ -1,7 +1,7 @@
 package io.muster.node.turns;
 
-import io.muster.internal.Interruptions;
 import io.muster.Host;
+import io.muster.internal.Interruptions;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;

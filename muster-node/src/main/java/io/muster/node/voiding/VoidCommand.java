@@ -1,8 +1,8 @@
 package io.muster.node.voiding;
 
-import io.muster.internal.Interruptions;
 import io.muster.ServiceException;
 import io.muster.codes.NodeCodes;
+import io.muster.internal.Interruptions;
 import io.muster.node.call.LockedSection;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.EntryId;

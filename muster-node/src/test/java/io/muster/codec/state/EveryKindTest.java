@@ -331,7 +331,9 @@ class EveryKindTest {
         String exported = export(state, kinds);
         assertEquals(exported, export(state, restored));
         assertFalse(exported.contains(SECRET) || exported.contains("cut ?"), exported);
-        assertMasks(name.endsWith("Secret"), SensitiveValues.inState(List.of(new StateObject("K", state, restored, List::of))));
+        assertMasks(
+                name.endsWith("Secret"),
+                SensitiveValues.inState(List.of(new StateObject("K", state, restored, List::of))));
 
         StateField field = state.fields().getFirst();
         assertSizesAndShows(field.codec(), field.value(kinds));

@@ -1,6 +1,5 @@
 package io.muster.node.divergence;
 
-import io.muster.node.threads.ContainerContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -11,6 +10,7 @@ import io.muster.StateMachine;
 import io.muster.apply.typed.TypedStateMachine;
 import io.muster.node.events.EventHub;
 import io.muster.node.telemetry.NodeMetrics;
+import io.muster.node.threads.ContainerContext;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;

@@ -1,6 +1,5 @@
 package io.muster.node.divergence;
 
-import io.muster.node.threads.ContainerContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -11,6 +10,7 @@ import io.muster.node.fixture.Journal;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.storage.InitialVoters;
 import io.muster.node.telemetry.NodeMetrics;
+import io.muster.node.threads.ContainerContext;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;

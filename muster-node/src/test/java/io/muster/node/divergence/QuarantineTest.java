@@ -1,6 +1,5 @@
 package io.muster.node.divergence;
 
-import io.muster.node.threads.ContainerContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +12,7 @@ import io.muster.node.fixture.Journal;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.storage.InitialVoters;
 import io.muster.node.telemetry.NodeMetrics;
+import io.muster.node.threads.ContainerContext;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -74,7 +74,8 @@ class QuarantineTest {
     }
 
     private static Payload agreementAt(long index) {
-        return new PeerMessage.Report(0, new Checkpoint(index, 0, 0, new Journal().digest(), null, null), 0, List.of()).encode();
+        return new PeerMessage.Report(0, new Checkpoint(index, 0, 0, new Journal().digest(), null, null), 0, List.of())
+                .encode();
     }
 
     @Test
@@ -103,8 +104,9 @@ class QuarantineTest {
     @Test
     void replicaWithADifferentCommandResultButTheSameStateWarnsAndKeepsServing() {
         DivergenceDetector detector = detectorAtTheFirstCheckpoint();
-        Payload report =
-                new PeerMessage.Report(0, new Checkpoint(1, 0, 9, new Journal().digest(), Payload.EMPTY, null), 0, List.of()).encode();
+        Payload report = new PeerMessage.Report(
+                        0, new Checkpoint(1, 0, 9, new Journal().digest(), Payload.EMPTY, null), 0, List.of())
+                .encode();
         detector.onMessage(N2, report);
         detector.onMessage(N3, report);
         assertTrue(state.divergence().startsWith("MUSTER-0608"));

@@ -1,11 +1,11 @@
 package io.muster.node.events;
 
-import io.muster.node.threads.ContainerContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ClusterEvent;
 import io.muster.duty.Race;
+import io.muster.node.threads.ContainerContext;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.testing.scale.Timeouts;
 import java.util.ArrayList;

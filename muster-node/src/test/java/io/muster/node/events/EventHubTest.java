@@ -1,11 +1,11 @@
 package io.muster.node.events;
 
-import io.muster.node.threads.ContainerContext;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.ClusterEvent;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.LogLines;
+import io.muster.node.threads.ContainerContext;
 import io.muster.node.threads.NodeEnvironment;
 import java.util.ArrayList;
 import java.util.List;

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 class AdminRequestTest {
     private static final Membership THREE =
             InitialVoters.of(List.of("n1", "n2", "n3")).membership();
-    private static final Membership WITH_LEARNER = THREE.with(
-            List.of(new Change(NodeKey.of("n4"), Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, true, false).encode())));
+    private static final Membership WITH_LEARNER = THREE.with(List.of(
+            new Change(NodeKey.of("n4"), Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, true, false).encode())));
 
     private static List<Change> open(Membership group, MemberChange... changes) {
         return AdminRequest.members(List.of(changes))
@@ -107,8 +107,8 @@ class AdminRequestTest {
         Membership four =
                 WITH_LEARNER.with(List.of(change("n4", Standing.VOTER, new MemberInfo("n4", "h4:4", 0, false, false))));
         assertEquals(List.of(), towards(WITH_LEARNER, four.settled()), "it will vote as soon as it can");
-        Membership observed =
-                WITH_LEARNER.with(List.of(change("n4", Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, false, false))));
+        Membership observed = WITH_LEARNER.with(
+                List.of(change("n4", Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, false, false))));
         assertEquals(List.of(MemberChange.demote("n4")), towards(four.settled(), observed));
         assertEquals(List.of(MemberChange.promote("n4")), towards(observed, four.settled()));
         assertEquals(List.of(MemberChange.addLearner("n4", "h4:4")), towards(THREE, observed));

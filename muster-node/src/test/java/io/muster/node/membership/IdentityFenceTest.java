@@ -26,7 +26,8 @@ class IdentityFenceTest extends AdmissionFixture {
         IdentityFence ended = fence(1);
         IdentityFence led = new IdentityFence(2, N1, admission, () -> naming(6), () -> true);
         for (Message asked : List.of(
-                new Message.ReadIndex(2, N2, N1, 1, 1, false), new Message.TimeoutNow(2, N2, N1, 1, new EntryId(3, 1)))) {
+                new Message.ReadIndex(2, N2, N1, 1, 1, false),
+                new Message.TimeoutNow(2, N2, N1, 1, new EntryId(3, 1)))) {
             assertFalse(ended.accepts(asked));
             assertTrue(led.accepts(asked));
         }

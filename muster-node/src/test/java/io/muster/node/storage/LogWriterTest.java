@@ -78,7 +78,8 @@ class LogWriterTest {
                 },
                 loop,
                 () -> requestedAt.add(last),
-                room -> {}, Runnable::run);
+                room -> {},
+                Runnable::run);
         for (long turn = 1; turn <= 5; turn++) {
             writer.tasks().offer(batch());
             writer.doWork(turn);
@@ -120,7 +121,8 @@ class LogWriterTest {
                 log,
                 new Mailbox<>(LoopEvent.class, 100, new WakeSignal()),
                 () -> {},
-                room -> told.add(String.valueOf(room)), Runnable::run);
+                room -> told.add(String.valueOf(room)),
+                Runnable::run);
         long second = 1_000_000_000L;
         writer.tasks().offer(new LogTask.Open(() -> batch().writes(), () -> told.add("begun")));
         for (long turn = 1; turn <= 5; turn++) {

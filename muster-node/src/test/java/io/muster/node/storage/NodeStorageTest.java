@@ -1,6 +1,5 @@
 package io.muster.node.storage;
 
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,14 +86,16 @@ class NodeStorageTest {
     void joiningNodeWritesNoInitialLogEntryForGroupsThatTheClusterAlreadyHas() {
         MusterConfig config = Cluster.of(directory, 1).config(0);
         NodeStorage.Origin joins = NodeStorage.Origin.joining(new ClusterId(1, 2));
-        NodeStorage first = NodeStorage.open(config, joins, List.of(1, 2), Set.of(), NodeEnvironment.REAL, Storage.STANDARD);
+        NodeStorage first =
+                NodeStorage.open(config, joins, List.of(1, 2), Set.of(), NodeEnvironment.REAL, Storage.STANDARD);
         Payload members = InitialVoters.of(List.of("n1", "n7")).first().payload();
         // The leader of the first group has already sent its first entry.
         first.log().write(List.of(new Write.Append(1, 2, List.of(new Entry(1, 1, EntryKind.CONFIG, members)))));
         first.log().force();
         first.close();
 
-        NodeStorage again = NodeStorage.open(config, joins, List.of(1, 2, 3), Set.of(), NodeEnvironment.REAL, Storage.STANDARD);
+        NodeStorage again =
+                NodeStorage.open(config, joins, List.of(1, 2, 3), Set.of(), NodeEnvironment.REAL, Storage.STANDARD);
         assertEquals(0, again.restored(2).terms().lastIndex());
         assertEquals(0, again.restored(3).terms().lastIndex(), "these may be the members of long ago");
         long data = again.metadata().metadata().directoryId();
@@ -119,7 +121,8 @@ class NodeStorageTest {
         third.log().force();
         third.close();
 
-        NodeStorage last = NodeStorage.open(config, joins, List.of(1, 2, 3, 5), Set.of(), NodeEnvironment.REAL, Storage.STANDARD);
+        NodeStorage last =
+                NodeStorage.open(config, joins, List.of(1, 2, 3, 5), Set.of(), NodeEnvironment.REAL, Storage.STANDARD);
         assertEquals(members, last.restored(5).configs().getFirst().payload(), "the application has it only since now");
         last.close();
     }

@@ -1,6 +1,5 @@
 package io.muster.node.storage;
 
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,6 +26,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -176,7 +176,8 @@ class SupersededLogsTest {
         NodeStorage storage = NodeStorage.open(
                 config(member, data(member), false),
                 NodeStorage.Origin.joining(ClusterId.UNKNOWN),
-                List.of(GroupIds.idOf("other")), Set.of(),
+                List.of(GroupIds.idOf("other")),
+                Set.of(),
                 NodeEnvironment.REAL,
                 Storage.STANDARD);
         try {

@@ -101,7 +101,8 @@ class CommandSizeTest extends WithCluster {
                 good.health(),
                 good.shutdownTimeout(),
                 good.beans());
-        NodeAssembly assembly = new NodeAssembly(bad, Map.of("default", CommandHandler.NONE), Map.of(), 0, NodeEnvironment.REAL, Storage.STANDARD);
+        NodeAssembly assembly = new NodeAssembly(
+                bad, Map.of("default", CommandHandler.NONE), Map.of(), 0, NodeEnvironment.REAL, Storage.STANDARD);
         DeploymentRejectedException rejected = assertThrows(DeploymentRejectedException.class, assembly::start);
         String problem = rejected.problems().get(0);
         assertTrue(problem.startsWith("MUSTER-1509 muster.log.segment-size"), problem);

@@ -1,7 +1,7 @@
 package io.muster.service.internal;
 
-import io.muster.platform.Sha256;
 import io.muster.codec.type.DigestedBytes;
+import io.muster.platform.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;

@@ -45,7 +45,8 @@ final class Actor extends ReplicaNodeView {
                 Membership.ofVoters(LongStream.rangeClosed(1, voters).toArray()),
                 new ElectionTiming(10, ELECTION, 50, 1, BINDING, LEASE),
                 ReplicationLimits.DEFAULT,
-                key, false);
+                key,
+                false);
         this.members = config.members();
         is(Role.FOLLOWER, 0, 0, 0);
         checkers.started(this);

@@ -22,7 +22,8 @@ final class Canonical {
                     vote.group(), vote.from(), vote.to(), vote.term(), vote.pre(), vote.term(), vote.last(), false);
         }
         if (message instanceof Message.Heartbeat beat) {
-            return new Message.Heartbeat(beat.group(), beat.from(), beat.to(), beat.term(), 1, beat.commit(), 0, false, false);
+            return new Message.Heartbeat(
+                    beat.group(), beat.from(), beat.to(), beat.term(), 1, beat.commit(), 0, false, false);
         }
         if (message instanceof Message.Append append) {
             EntryId prev = append.prev();

@@ -36,7 +36,8 @@ enum Faults implements Fault {
                             vote.term(),
                             vote.pre(),
                             vote.round(),
-                            new EntryId(vote.last().index(), Integer.MAX_VALUE), false)
+                            new EntryId(vote.last().index(), Integer.MAX_VALUE),
+                            false)
                     : message;
         }
     },

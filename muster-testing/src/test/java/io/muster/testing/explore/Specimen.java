@@ -74,7 +74,8 @@ final class Specimen extends ReplicaNodeView {
                 Membership.ofVoters(LongStream.rangeClosed(1, scope.nodes()).toArray()),
                 TIMING,
                 LIMITS,
-                key, false);
+                key,
+                false);
         replica = new Replica(config, Restored.empty());
         reset(replica.status());
         begin();

@@ -148,6 +148,7 @@ final class Till implements HandlerTraits.Provider, ApplicationCode {
         return new ApplicationBuild(
                 this::fingerprint,
                 CommandSchema.of(new Codecs().of(Integer.class, "amount")),
-                () -> new CodeOutline(none, none, none, new TreeMap<>(Map.of("", all)), new TreeSet<>()), _ -> {});
+                () -> new CodeOutline(none, none, none, new TreeMap<>(Map.of("", all)), new TreeSet<>()),
+                _ -> {});
     }
 }

@@ -45,9 +45,11 @@ final class Forgery {
                         words.option("match", 0),
                         id(words.option("hint", "0@0")));
             case "vote" ->
-                new Message.Vote(GROUP, from, to, term, words.takeLast("pre"), 1, id(words.option("last", "0@0")), false);
+                new Message.Vote(
+                        GROUP, from, to, term, words.takeLast("pre"), 1, id(words.option("last", "0@0")), false);
             case "heartbeat" ->
-                new Message.Heartbeat(GROUP, from, to, term, words.option("round", 1), words.option("commit", 0), 0, false, false);
+                new Message.Heartbeat(
+                        GROUP, from, to, term, words.option("round", 1), words.option("commit", 0), 0, false, false);
             case "snapshot-offer" ->
                 new Message.SnapshotOffer(
                         GROUP,

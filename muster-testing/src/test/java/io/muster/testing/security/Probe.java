@@ -38,8 +38,8 @@ final class Probe implements Transport.Receiver {
 
     /** Returns whether the node answered; false if it closed the connection first. */
     static boolean answered(int port, String claimedId, MusterConfig credentials) {
-        LocalNode self =
-                new LocalNode(claimedId, ClusterId.UNKNOWN, List.of(), credentials.node().clusterName(), 1, 0);
+        LocalNode self = new LocalNode(
+                claimedId, ClusterId.UNKNOWN, List.of(), credentials.node().clusterName(), 1, 0);
         LinkTiming timing = LinkTiming.of(Duration.ofSeconds(1), TIMEOUT, TIMEOUT);
         TransportConfig config = new TransportConfig(
                 "127.0.0.1",
@@ -48,7 +48,8 @@ final class Probe implements Transport.Receiver {
                 timing,
                 LinkBounds.DEFAULT,
                 HandshakePolicy.OPEN,
-                TransportSecurity.of(credentials), null);
+                TransportSecurity.of(credentials),
+                null);
         boolean fallsBack = config.security() != null && config.security().allowsPlain();
         DisconnectReason retried = fallsBack ? DisconnectReason.TLS_REQUIRED : DisconnectReason.UNREACHABLE;
         Probe probe = new Probe();

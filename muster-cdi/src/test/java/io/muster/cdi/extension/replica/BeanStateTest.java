@@ -233,7 +233,8 @@ class BeanStateTest {
     }
 
     private static ReplicatedState loaded(byte[] bytes, Replica replica) throws IOException {
-        return new ReplicatedState("default", replica.machine(), ApplyLimits.DEFAULT).load(new ByteArrayInputStream(bytes));
+        return new ReplicatedState("default", replica.machine(), ApplyLimits.DEFAULT)
+                .load(new ByteArrayInputStream(bytes));
     }
 
     @ParameterizedTest

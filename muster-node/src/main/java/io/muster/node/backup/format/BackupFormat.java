@@ -1,9 +1,9 @@
 package io.muster.node.backup.format;
 
-import io.muster.platform.Sha256;
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
+import io.muster.platform.Sha256;
 import io.muster.raft.Payload;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

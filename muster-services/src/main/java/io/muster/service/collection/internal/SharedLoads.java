@@ -1,9 +1,9 @@
 package io.muster.service.collection.internal;
 
-import io.muster.internal.Interruptions;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.codes.ServiceCodes;
+import io.muster.internal.Interruptions;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;

@@ -187,7 +187,8 @@ final class Delivery implements Activation.Job {
                 SQL_PREFIX + message.id(),
                 MusterConfig.duration(method.rpc().sqlTimeout()),
                 operation(),
-                method.transactional(), null);
+                method.transactional(),
+                null);
         while (true) {
             EntityRun turn = newTurn();
             SqlSteps.Result result = worker.sql().run(step, this::secrets, connection -> {

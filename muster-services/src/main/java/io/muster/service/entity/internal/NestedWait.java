@@ -135,10 +135,7 @@ final class NestedWait {
                 .orElse(Standing.FREE);
     }
 
-    /**
-     * Sends a request to the leader of the call's shard. Returns empty if it does not answer, or if its Muster version
-     * lacks these requests.
-     */
+    /** Sends a request to the leader of the call's shard. Returns empty if it does not answer. */
     private Optional<byte[]> ask(NestedRequest.Call call, NestedRequest request) {
         String node = shards.leader(call.shard()).orElse(null);
         Duration limit = Waits.min(Driver.IDLE, Waits.left(host, deadline));

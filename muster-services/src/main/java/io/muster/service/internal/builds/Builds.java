@@ -1,6 +1,5 @@
 package io.muster.service.internal.builds;
 
-import io.muster.internal.Interruptions;
 import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.NoQuorumException;
@@ -10,6 +9,7 @@ import io.muster.codec.TypeOutline;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.type.Losses;
 import io.muster.codes.ServiceCodes;
+import io.muster.internal.Interruptions;
 import io.muster.question.Asked;
 import io.muster.question.Body;
 import io.muster.question.Question;

@@ -1,7 +1,7 @@
 package io.muster.service.internal.sql;
 
-import io.muster.platform.Sha256;
 import io.muster.codes.ServiceCodes;
+import io.muster.platform.Sha256;
 import io.muster.service.internal.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -48,8 +48,7 @@ public record SqlOperation(
     public static long digest(Bytes... values) {
         MessageDigest sha = Sha256.newDigest();
         for (Bytes value : values) {
-            sha.update(
-                    ByteBuffer.allocate(Integer.BYTES).putInt(value.size()).array());
+            sha.update(ByteBuffer.allocate(Integer.BYTES).putInt(value.size()).array());
             sha.update(value.array());
         }
         return ByteBuffer.wrap(sha.digest()).getLong();

@@ -1,6 +1,5 @@
 package io.muster.service.outbox.internal;
 
-import java.util.ArrayList;
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.LogClock;
@@ -14,6 +13,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -143,7 +143,8 @@ final class OutboxTable {
      */
     boolean beginAttempt(Row row) {
         long now = now();
-        return updateLive(row, 
+        return updateLive(
+                row,
                 "update muster_outbox set doubt_since = case when doubts = 0 then ? else doubt_since end,"
                         + " doubts = doubts + 1, due = ?" + LIVE_ROW,
                 now,
@@ -158,7 +159,8 @@ final class OutboxTable {
             case KEY_SPENT -> "doubt_since = 0, doubts = 0, key_number = key_number + 1, ";
             default -> "";
         };
-        updateLive(row, 
+        updateLive(
+                row,
                 "update muster_outbox set " + outcome + "due = ?, failure = ?" + LIVE_ROW,
                 now() + delay.toMillis(),
                 Names.shown(result.reason(), FAILURE_MAX));
@@ -184,9 +186,8 @@ final class OutboxTable {
 
     /** Makes a row a dead letter, or returns false if another node has decided about it. */
     boolean bury(Row row, String reason) {
-        return updateLive(row, 
-                "update muster_outbox set due = null, failure = ?" + LIVE_ROW,
-                Names.shown(reason, FAILURE_MAX));
+        return updateLive(
+                row, "update muster_outbox set due = null, failure = ?" + LIVE_ROW, Names.shown(reason, FAILURE_MAX));
     }
 
     /**
@@ -208,8 +209,7 @@ final class OutboxTable {
 
     /** Deletes a row if only one attempt is in doubt, which is the caller's. No other can begin after the deletion. */
     boolean deleteAfterOnlyAttempt(Row row) {
-        return updateLive(row, 
-                "delete from muster_outbox" + LIVE_ROW + " and doubts = 1");
+        return updateLive(row, "delete from muster_outbox" + LIVE_ROW + " and doubts = 1");
     }
 
     boolean deleteDead(RowId id) {

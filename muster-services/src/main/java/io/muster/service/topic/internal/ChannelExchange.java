@@ -43,14 +43,9 @@ record ChannelExchange(String from, long incarnation, String topic, String type,
     /**
      * A subscriber's answer: the last sequence number that it has accepted, and the free places in its buffer.
      *
-     * @param progress what the application has taken from that buffer; null from a Muster version that does not send it
+     * @param progress what the application has taken from that buffer
      */
-    record Credit(
-            long subscriber,
-            boolean wanted,
-            long accepted,
-            int free,
-            @Nullable Progress progress) {}
+    record Credit(long subscriber, boolean wanted, long accepted, int free, Progress progress) {}
 
     /**
      * How far the application has read the buffer of a subscriber.
@@ -63,8 +58,7 @@ record ChannelExchange(String from, long incarnation, String topic, String type,
     /**
      * The response, with a credit for each current subscriber.
      *
-     * @param ended the final credits of those subscribers in the request that have ended; null from a Muster version
-     *     that does not send them
+     * @param ended the final credits of those subscribers in the request that have ended
      */
-    record Credits(List<Credit> all, @Nullable List<Credit> ended) {}
+    record Credits(List<Credit> all, List<Credit> ended) {}
 }

@@ -11,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -123,8 +122,7 @@ final class OutgoingChannel {
     }
 
     void onCredit(ChannelExchange.Credit granted, long now) {
-        ChannelExchange.Progress progress = Objects.requireNonNullElse(
-                granted.progress(), new ChannelExchange.Progress(granted.accepted(), granted.accepted()));
+        ChannelExchange.Progress progress = granted.progress();
         if (connection == 0 || credit > 0 || granted.free() > 0 || progress.count() != taken) {
             progressAt = now;
         }

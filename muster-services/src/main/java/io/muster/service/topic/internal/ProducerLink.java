@@ -119,8 +119,7 @@ final class ProducerLink {
         }
         heardAt = now;
         Set<Long> gone = new TreeSet<>(channels.keySet());
-        for (ChannelExchange.Credit last :
-                Objects.requireNonNullElse(credits.ended(), List.<ChannelExchange.Credit>of())) {
+        for (ChannelExchange.Credit last : credits.ended()) {
             Optional.ofNullable(channels.get(last.subscriber())).ifPresent(channel -> channel.onCredit(last, now));
         }
         for (ChannelExchange.Credit credit : credits.all()) {

@@ -34,7 +34,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Routes the messages of transient topics to the other members and to this node's subscribers. Thread-safe. */
 final class TransientHub {
@@ -63,8 +62,8 @@ final class TransientHub {
         }
     }
 
-    /** The body of a request. A Muster version without streams neither sends nor reads {@code from}. */
-    record Batch(List<Message> messages, @Nullable String from) {}
+    /** The body of a request. {@code from} is the id of the sending node. */
+    record Batch(List<Message> messages, String from) {}
 
     private record Ended(TransientSubscriber<?> subscriber, long at) {}
 
@@ -249,7 +248,7 @@ final class TransientHub {
         membersUntil = now + PERIOD.toNanos();
     }
 
-    private void deliver(@Nullable String from, Message message) {
+    private void deliver(String from, Message message) {
         subscribers(message.topic()).forEach(subscriber -> subscriber.offer(from, message));
     }
 

@@ -115,35 +115,30 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
         return sources.computeIfAbsent(node, _ -> new Source());
     }
 
-    /**
-     * Returns whether this subscriber accepts messages from a node. A Muster version without streams sends no node id
-     * (null), and only an unrestricted subscriber accepts its messages.
-     */
-    private boolean wants(@Nullable String node) {
+    /** Returns whether this subscriber accepts messages from a node. */
+    private boolean wants(String node) {
         return options.source().map(only -> only.equals(node)).orElse(true)
                 && (options.producers().equals(SubscriberOptions.DEFAULT.producers())
-                        || (node != null && producers.selects(hub.members().get(node))));
+                        || producers.selects(hub.members().get(node)));
     }
 
     /** Takes a message that was published to all nodes. */
-    void offer(@Nullable String from, Message message) {
+    void offer(String from, Message message) {
         if (options.source().isEmpty() && wants(from) && !enqueue(from, message)) {
             end(CloseReason.TOO_SLOW);
         }
     }
 
-    private synchronized boolean enqueue(@Nullable String from, Message message) {
+    private synchronized boolean enqueue(String from, Message message) {
         if (ended != null
                 || bytes > bytesMax
                 || (published >= options.buffer() && host.nanoTime() - waiting.getFirst().since >= LAG_NANOS)) {
             return false;
         }
-        if (from != null) {
-            Source source = source(from);
-            source.producer = false;
-            source.meter.connect();
-            source.meter.count(message.value());
-        }
+        Source source = source(from);
+        source.producer = false;
+        source.meter.connect();
+        source.meter.count(message.value());
         published++;
         append(message, () -> published--);
         return true;

@@ -1,9 +1,9 @@
 package io.muster.service.workflow.internal;
 
-import io.muster.internal.Interruptions;
 import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.internal.Interruptions;
 import io.muster.service.internal.AppliedCallException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;

@@ -1,12 +1,12 @@
 package io.muster.service.workflow.internal;
 
-import io.muster.internal.Interruptions;
 import io.muster.ClusterStatus;
 import io.muster.Host;
 import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
+import io.muster.internal.Interruptions;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.PendingStarts;

@@ -96,6 +96,7 @@ class OldEffectsTest {
 
     private SqlSteps.Result run(long token, String key, SqlOperation operation, Bytes outcome) {
         return steps.run(
-                new SqlSteps.Step("shard", token, key, JdbcStepsTest.LONG, operation, false, null), connection -> outcome);
+                new SqlSteps.Step("shard", token, key, JdbcStepsTest.LONG, operation, false, null),
+                connection -> outcome);
     }
 }

@@ -251,7 +251,9 @@ class PostgresStepsTest extends JdbcStepsTest {
         container.answer = () -> statement("insert into ledger values (2); commit")
                 .run(container.enlisting().getConnection());
         SqlSteps.Result result = node(container.enlisting(), shared)
-                .run(new SqlSteps.Step("shard", 1, "a", LONG, null, true, null), statement("set search_path to tenant"));
+                .run(
+                        new SqlSteps.Step("shard", 1, "a", LONG, null, true, null),
+                        statement("set search_path to tenant"));
         assertEquals(new SqlSteps.Committed(ONE), result);
         assertEquals(List.of(1, 1), List.of(rows("tenant.ledger"), rows("ledger")));
     }

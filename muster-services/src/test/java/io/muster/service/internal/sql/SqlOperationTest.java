@@ -32,7 +32,8 @@ class SqlOperationTest {
         assertEquals(ACCEPTED, readBy(new SqlOperation(1, 9, 4, 0, Mode.CHECKED, null)));
         assertEquals(ACCEPTED, readBy(new SqlOperation(1, 9, 3, 0, Mode.UNCHECKED_INPUT, null)));
         assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 4, RECOVERY, Mode.CHECKED, null)));
-        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 3, RECOVERY, Mode.UNCHECKED_INPUT, null)));
+        assertInstanceOf(
+                SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 3, RECOVERY, Mode.UNCHECKED_INPUT, null)));
     }
 
     @Test

@@ -197,9 +197,8 @@ public final class StoredScheduleClient implements StoredSchedules {
         }
         ScheduleState.Row old = client.read(shard, Consistency.LOCAL, FIND, name);
         long growth = ScheduleState.weight(name, target) - (old == null ? 0 : old.bytes());
-        // Checks for room only for a new schedule or a large growth, so a full shard accepts a small update. Skips the
-        // check if the leader runs a version of Muster that does not report the schedule's size.
-        if (old == null || (old.bytes() > 0 && growth > CORRECTION_BYTES)) {
+        // Checks for room only for a new schedule or a large growth, so a full shard accepts a small update.
+        if (old == null || growth > CORRECTION_BYTES) {
             OverloadWait.forHeap(() -> client.checkRoom(shard, growth));
         }
         checkWeekdays(schedule);

@@ -56,7 +56,8 @@ class JournalRecoveryTest {
 
     /** Starts the child as the parent had done in entries that it has lost. */
     private void startChildOfLostEntries(long parentSerial) {
-        shard.apply(new JournalCommand.Start(child(), SPEC, INPUT, new Origin.Parent(SHARD, parentSerial, 0, 0), null), 0);
+        shard.apply(
+                new JournalCommand.Start(child(), SPEC, INPUT, new Origin.Parent(SHARD, parentSerial, 0, 0), null), 0);
     }
 
     private void completeChild() {

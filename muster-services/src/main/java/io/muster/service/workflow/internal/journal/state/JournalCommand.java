@@ -123,7 +123,8 @@ public sealed interface JournalCommand {
                     options.timeLimit(),
                     options.ifClosed(),
                     signal == null ? null : new JournalTables.Signal(signal.name(), signal.value()),
-                    options.startAt(), false);
+                    options.startAt(),
+                    false);
             return launch.equals(PLAIN) ? null : launch;
         }
     }
@@ -316,7 +317,8 @@ public sealed interface JournalCommand {
                                     attempt.fault().type(),
                                     Names.shown(attempt.fault().message(), 100)),
                             attempt.retryAfter(),
-                            null, null);
+                            null,
+                            null);
                 case Progress other -> other;
             };
         }

@@ -80,7 +80,8 @@ public record StepTrace(
                 kept.isEmpty() ? null : new Failures(List.copyOf(kept)),
                 queued,
                 key,
-                succeededBefore, 0);
+                succeededBefore,
+                0);
     }
 
     StepTrace setBack(long millis) {

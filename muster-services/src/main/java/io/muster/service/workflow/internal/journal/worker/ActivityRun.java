@@ -385,8 +385,8 @@ final class ActivityRun {
     /** Throws if a result does not fit a command. It runs before the SQL commits, so that the SQL rolls back. */
     private void requireFits(Bytes result) {
         try {
-            writer.requireFits(
-                    new JournalCommand.Attempted(step.slot(), type.name(), attempt.attempt(), result, null, -1, null, null));
+            writer.requireFits(new JournalCommand.Attempted(
+                    step.slot(), type.name(), attempt.attempt(), result, null, -1, null, null));
         } catch (CommandRejectedException e) {
             throw refused(e);
         }

@@ -181,7 +181,12 @@ final class RunWriter {
         return values.isEmpty() && undoing == null && point == null
                 ? new JournalCommand.Advance(serial, text, progress)
                 : new JournalCommand.Advance(
-                        serial, text, progress, undoing != null, new JournalCommand.Remarks(values, undoing, point), null);
+                        serial,
+                        text,
+                        progress,
+                        undoing != null,
+                        new JournalCommand.Remarks(values, undoing, point),
+                        null);
     }
 
     /** Throws {@link CommandRejectedException} if not even the smallest form of a step fits a command. */

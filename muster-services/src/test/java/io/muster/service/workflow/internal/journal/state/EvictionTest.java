@@ -40,7 +40,8 @@ class EvictionTest {
     }
 
     private JournalReply start(RunKey key, long window, long inputHash) {
-        return shard.apply(new JournalCommand.Start(key, new Origin.Spec(1, DAY, INPUT, window), inputHash, null, null), now);
+        return shard.apply(
+                new JournalCommand.Start(key, new Origin.Spec(1, DAY, INPUT, window), inputHash, null, null), now);
     }
 
     private RunKey end(RunKey key, WorkflowState state) {
@@ -428,7 +429,8 @@ class EvictionTest {
     void anInheritedRunThatIsCancelledBeforeItBeginsLeavesNoAttempt() {
         open();
         RunKey key = new RunKey("a", "k");
-        var delayed = new JournalCommand.Launch(Extras.Given.NONE, MINUTE, 0, StartOptions.IfClosed.KEEP, null, 0, false);
+        var delayed =
+                new JournalCommand.Launch(Extras.Given.NONE, MINUTE, 0, StartOptions.IfClosed.KEEP, null, 0, false);
         shard.apply(new JournalCommand.Start(key, new Origin.Spec(1, DAY, INPUT), 7, null, delayed), now);
         shard.attempt("workflow/" + tables.executions.require(key).serial());
         shard.apply(new JournalCommand.Cancel(key), now);
