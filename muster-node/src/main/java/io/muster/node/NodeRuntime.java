@@ -124,13 +124,7 @@ final class NodeRuntime implements RunningNode {
 
     @Override
     public ClusterStatus glance(String group) {
-        LocalGroup localGroup = localGroup(group);
-        return parts.view()
-                .glance(
-                        group,
-                        localGroup.driver().published(),
-                        localGroup.state(),
-                        parts.environment().nanoTime());
+        return parts.glance(localGroup(group));
     }
 
     @Override

@@ -9,18 +9,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The content of a file that a configuration key names, at one time. Messages name the file and never its content. */
-final class CredentialFile {
+@SuppressWarnings("ArrayRecordComponent") // equals compares the content
+record CredentialFile(String key, String path, byte[] content) {
     private static final int BYTES_MAX = 1 << 20;
-
-    private final String key;
-    private final String path;
-    private final byte[] content;
-
-    private CredentialFile(String key, String path, byte[] content) {
-        this.key = key;
-        this.path = path;
-        this.content = content;
-    }
 
     static CredentialFile read(String key, String path) throws GeneralSecurityException {
         Path file = Path.of(path);
@@ -40,10 +31,6 @@ final class CredentialFile {
             throw new GeneralSecurityException(
                     key + ": cannot read " + path + " (" + e + "): check its permissions", e);
         }
-    }
-
-    byte[] content() {
-        return content;
     }
 
     GeneralSecurityException invalid(String problem) {

@@ -226,7 +226,7 @@ final class ActivityHost implements DynamicActivity {
                 return failed;
             }
             attempt.report(failed.cause());
-            SqlSteps.Step seal = new SqlSteps.Step(SQL_SHARD, 0, row, SEAL_TIMEOUT);
+            SqlSteps.Step seal = new SqlSteps.Step(SQL_SHARD, 0, row, SEAL_TIMEOUT, null, false, null);
             result = sql.run(seal, _ -> attempt.failure(failed.cause()));
         }
         return result instanceof SqlSteps.Failed unsealed

@@ -3,7 +3,7 @@ package io.muster.apply.entry;
 import io.muster.raft.Entry;
 
 /**
- * The result of applying one log entry. This is not a record because records compare arrays by identity.
+ * The result of applying one log entry.
  *
  * @param index the index of the applied log entry
  * @param term the term of the entry

@@ -158,9 +158,7 @@ public final class ShardMover {
 
     private List<Member> members() {
         LocalGroup common = parts.table().commonGroups().getFirst();
-        return parts.view()
-                .glance(common.handle().name(), common.driver().published(), common.state(), now())
-                .members();
+        return parts.glance(common).members();
     }
 
     /**
@@ -189,7 +187,7 @@ public final class ShardMover {
             boolean mayHold = group.driver().placement().placed()
                     && (report.leader() == 0 || report.members().member(key) != null);
             // A removed node can rejoin only without its data, and the shard may be waiting for its replica.
-            if (mayHold && lacksQuorum(name, group)) {
+            if (mayHold && lacksQuorum(group)) {
                 throw impossible(
                         NodeCodes.SHARD_LOST_MAJORITY,
                         name + " has no leader with a majority and may need '" + id + "': start it with its data");
@@ -212,8 +210,8 @@ public final class ShardMover {
     /**
      * Returns whether a shard has no leader with a quorum. Its last report may still name a leader that has lost it.
      */
-    private boolean lacksQuorum(String name, LocalGroup shard) {
-        ClusterStatus seen = parts.view().glance(name, shard.driver().published(), shard.state(), now());
+    private boolean lacksQuorum(LocalGroup shard) {
+        ClusterStatus seen = parts.glance(shard);
         return seen.leaderId() == null || seen.inMinority();
     }
 

@@ -1,5 +1,6 @@
 package io.muster.node.components;
 
+import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.codes.NodeCodes;
@@ -113,5 +114,14 @@ public record NodeComponents(
                 .filter(Objects::nonNull)
                 .forEach(all::add);
         return all;
+    }
+
+    /** Returns the present status of a group, without the hash of its state. */
+    public ClusterStatus glance(LocalGroup group) {
+        return view().glance(
+                        group.handle().name(),
+                        group.driver().published(),
+                        group.state(),
+                        environment().nanoTime());
     }
 }

@@ -109,17 +109,8 @@ public record NodeMetadata(
         incarnations = List.copyOf(incarnations);
     }
 
-    /**
-     * Creates the metadata of a node that is not a witness (a voter without application state). The metadata records no
-     * completed join, no configuration index and no ids of earlier runs.
-     */
-    public NodeMetadata(
-            long directoryId, long starts, boolean quarantined, boolean joins, Map<Long, PeerIdentity> peers) {
-        this(directoryId, starts, quarantined, joins, peers, false, false, 0, List.of(), ClusterTraits.NONE);
-    }
-
     public static NodeMetadata fresh(long directoryId, boolean joins) {
-        return new NodeMetadata(directoryId, 0, false, joins, Map.of());
+        return new NodeMetadata(directoryId, 0, false, joins, Map.of(), false, false, 0, List.of(), ClusterTraits.NONE);
     }
 
     /**

@@ -30,6 +30,7 @@ import io.muster.raft.Write;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.spi.Storage;
 import io.muster.wire.ClusterId;
+import io.muster.wire.ClusterTraits;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -159,7 +160,17 @@ public final class ForcedRecovery {
             identity.succeed(successor);
             log.write(writes);
             log.force();
-            metadata.write(new NodeMetadata(data, metadata.metadata().starts(), false, false, Map.of())
+            metadata.write(new NodeMetadata(
+                            data,
+                            metadata.metadata().starts(),
+                            false,
+                            false,
+                            Map.of(),
+                            false,
+                            false,
+                            0,
+                            List.of(),
+                            ClusterTraits.NONE)
                     .withTraits(metadata.metadata().traits()));
             identity.succeed(successor.completed());
         }

@@ -10,12 +10,14 @@ import io.muster.log.FileDevice;
 import io.muster.log.LogDevice;
 import io.muster.log.LogFailedException;
 import io.muster.node.fixture.Directories;
+import io.muster.wire.ClusterTraits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -49,7 +51,12 @@ class NodeMetadataFileTest {
                         5L,
                         new NodeMetadata.PeerIdentity(1, 2, 3, -4),
                         6L,
-                        new NodeMetadata.PeerIdentity(-1, Long.MAX_VALUE, -3)));
+                        new NodeMetadata.PeerIdentity(-1, Long.MAX_VALUE, -3)),
+                false,
+                false,
+                0,
+                List.of(),
+                ClusterTraits.NONE);
         open().write(full);
         assertEquals(full, open().metadata());
         open().write(full.readmitted(77).afterJoining());

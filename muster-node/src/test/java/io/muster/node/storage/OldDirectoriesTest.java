@@ -23,6 +23,7 @@ import io.muster.raft.Write;
 import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.snapshot.SnapshotWriter;
+import io.muster.wire.ClusterTraits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -52,8 +53,17 @@ class OldDirectoriesTest {
     private static final SnapshotMark MARK = new SnapshotMark(new EntryId(40, 1), payload(40));
     private static final byte[] STATE = content(7, 3_000);
     private static final int CHUNK = 1_000;
-    private static final NodeMetadata METADATA =
-            new NodeMetadata(77, 2, false, false, Map.of(43L, new NodeMetadata.PeerIdentity(5, 6, 7)));
+    private static final NodeMetadata METADATA = new NodeMetadata(
+            77,
+            2,
+            false,
+            false,
+            Map.of(43L, new NodeMetadata.PeerIdentity(5, 6, 7)),
+            false,
+            false,
+            0,
+            List.of(),
+            ClusterTraits.NONE);
 
     private static byte[] content(long seed, int bytes) {
         byte[] content = new byte[bytes];

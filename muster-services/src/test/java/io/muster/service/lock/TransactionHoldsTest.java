@@ -187,11 +187,12 @@ class TransactionHoldsTest {
         JdbcSteps steps = new JdbcSteps("test", database);
         steps.start(cluster.on("n1").node().host());
 
-        SqlSteps.Result result = steps.run(new SqlSteps.Step("shard", 1, "key", Duration.ofMinutes(1)), connection -> {
-            assertEquals(use(lock), use(lock));
-            assertTrue(isHeld());
-            return Bytes.EMPTY;
-        });
+        SqlSteps.Result result = steps.run(
+                new SqlSteps.Step("shard", 1, "key", Duration.ofMinutes(1), null, false, null), connection -> {
+                    assertEquals(use(lock), use(lock));
+                    assertTrue(isHeld());
+                    return Bytes.EMPTY;
+                });
 
         assertEquals(new SqlSteps.Committed(Bytes.EMPTY), result);
     }

@@ -76,7 +76,7 @@ final class Specimen extends ReplicaNodeView {
                 LIMITS,
                 key,
                 false);
-        replica = new Replica(config, Restored.empty());
+        replica = new Replica(config, Restored.empty(), 0);
         reset(replica.status());
         begin();
     }
@@ -264,7 +264,7 @@ final class Specimen extends ReplicaNodeView {
             found.add(entry);
         }
         journal.recovered(name(), found, durableState);
-        replica = new Replica(config, new Restored(durableState, terms, List.of()));
+        replica = new Replica(config, new Restored(durableState, terms, List.of()), 0);
         effects = new Effects();
         reset(replica.status());
         rounds.clear();

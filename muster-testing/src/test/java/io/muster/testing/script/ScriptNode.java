@@ -41,7 +41,7 @@ final class ScriptNode extends ReplicaNodeView {
         this.world = world;
         this.config = config;
         this.snapshots = new Snapshots(world, this);
-        reset(new Replica(config, Restored.empty()).status());
+        reset(new Replica(config, Restored.empty(), 0).status());
     }
 
     @Override
@@ -95,7 +95,7 @@ final class ScriptNode extends ReplicaNodeView {
         HardState state = withoutState ? HardState.INITIAL : log.state();
         Replica started;
         try {
-            started = new Replica(config, log.restored(state).with(snapshots.saved()));
+            started = new Replica(config, log.restored(state).with(snapshots.saved()), 0);
         } catch (InvariantViolation refused) {
             world.highlight(name() + " does not start: " + refused.getMessage());
             return;

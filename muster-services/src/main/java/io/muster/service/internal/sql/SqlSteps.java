@@ -29,13 +29,7 @@ public interface SqlSteps {
             Duration timeout,
             @Nullable SqlOperation operation,
             boolean transactional,
-            @Nullable Rewind rewind) {
-
-        /** Creates a step whose key alone identifies it. */
-        public Step(String shard, long token, String key, Duration timeout) {
-            this(shard, token, key, timeout, null, false, null);
-        }
-    }
+            @Nullable Rewind rewind) {}
 
     /**
      * The latest restore or forced new cluster of a shard.

@@ -160,7 +160,7 @@ class JdbcStepsTest {
     }
 
     static SqlSteps.Step step(long token, String key) {
-        return new SqlSteps.Step("shard", token, key, LONG);
+        return new SqlSteps.Step("shard", token, key, LONG, null, false, null);
     }
 
     static Bytes book(Connection connection) throws SQLException {
@@ -238,10 +238,11 @@ class JdbcStepsTest {
         assertInstanceOf(SqlSteps.Stalled.class, steps.run(step(1, "a"), connection -> {
             throw new IllegalStateException(new SQLException("conflict", "40001"));
         }));
-        SqlSteps.Result late = steps.run(new SqlSteps.Step("shard", 1, "a", Duration.ofSeconds(1)), connection -> {
-            book(connection);
-            return new CompletableFuture<Bytes>().get();
-        });
+        SqlSteps.Result late =
+                steps.run(new SqlSteps.Step("shard", 1, "a", Duration.ofSeconds(1), null, false, null), connection -> {
+                    book(connection);
+                    return new CompletableFuture<Bytes>().get();
+                });
         assertInstanceOf(
                 TimeoutException.class,
                 assertInstanceOf(SqlSteps.Failed.class, late).cause());

@@ -144,7 +144,8 @@ class MariaDbStepsTest extends JdbcStepsTest {
             other.setAutoCommit(false);
             statement("update ledger set id = 2").run(other);
             SqlSteps.Result late = steps.run(
-                    new SqlSteps.Step("shard", 1, "a", Duration.ofSeconds(1)), statement("update ledger set id = 3"));
+                    new SqlSteps.Step("shard", 1, "a", Duration.ofSeconds(1), null, false, null),
+                    statement("update ledger set id = 3"));
             assertInstanceOf(
                     TimeoutException.class,
                     assertInstanceOf(SqlSteps.Failed.class, late).cause());

@@ -118,7 +118,7 @@ class PostgresStepsTest extends JdbcStepsTest {
     @Test
     void aTimeoutEndsTheStatementOnTheServerAndCostsThePoolNoConnection() throws Exception {
         steps.run(step(1, "tables"), JdbcStepsTest::book);
-        SqlSteps.Step brief = new SqlSteps.Step("shard", 1, "a", Duration.ofMillis(700));
+        SqlSteps.Step brief = new SqlSteps.Step("shard", 1, "a", Duration.ofMillis(700), null, false, null);
         try (Connection other = database.getConnection()) {
             other.setAutoCommit(false);
             statement("update ledger set id = 2").run(other);

@@ -43,7 +43,7 @@ class JournalRecoveryTest {
     }
 
     private void advance(RunKey key, JournalCommand.Progress progress) {
-        shard.apply(new JournalCommand.Advance(serial(key), null, progress), 0);
+        shard.apply(new JournalCommand.Advance(serial(key), null, progress, false, null, null), 0);
     }
 
     private RunKey child() {

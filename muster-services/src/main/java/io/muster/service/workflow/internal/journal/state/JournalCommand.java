@@ -266,13 +266,7 @@ public sealed interface JournalCommand {
             Remarks remarks,
 
             @Added(level = Levels.PURE_STEPS) @Nullable PureSteps before)
-            implements JournalCommand {
-
-        /** Creates a command in the form of command level 1. */
-        public Advance(long serial, @Nullable String status, Progress progress) {
-            this(serial, status, progress, false, null, null);
-        }
-    }
+            implements JournalCommand {}
 
     /** What the code has done besides its step: the newly published values, and what a retry must know. */
     record Remarks(

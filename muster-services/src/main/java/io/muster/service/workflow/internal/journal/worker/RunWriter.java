@@ -179,7 +179,7 @@ final class RunWriter {
             Extras.@Nullable RetryPoint point) {
         Extras.Compensations undoing = compensations;
         return values.isEmpty() && undoing == null && point == null
-                ? new JournalCommand.Advance(serial, text, progress)
+                ? new JournalCommand.Advance(serial, text, progress, false, null, null)
                 : new JournalCommand.Advance(
                         serial,
                         text,

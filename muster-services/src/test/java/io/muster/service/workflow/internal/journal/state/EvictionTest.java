@@ -46,7 +46,8 @@ class EvictionTest {
 
     private RunKey end(RunKey key, WorkflowState state) {
         var end = new JournalCommand.End(state, Bytes.of(new byte[] {1}), "", null, false, null);
-        shard.apply(new JournalCommand.Advance(tables.executions.require(key).serial(), null, end), now);
+        shard.apply(
+                new JournalCommand.Advance(tables.executions.require(key).serial(), null, end, false, null, null), now);
         return key;
     }
 

@@ -27,7 +27,7 @@ class JournalStateTest {
     }
 
     private void advance(JournalCommand.Progress progress) {
-        shard.apply(new JournalCommand.Advance(execution().serial(), null, progress), 0);
+        shard.apply(new JournalCommand.Advance(execution().serial(), null, progress, false, null, null), 0);
     }
 
     private void awaitSignal(int slot, long limit) {
