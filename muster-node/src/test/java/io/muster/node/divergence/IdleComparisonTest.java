@@ -10,6 +10,7 @@ import io.muster.node.fixture.Journal;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.storage.InitialVoters;
 import io.muster.node.telemetry.NodeMetrics;
+import io.muster.node.threads.ContainerContext;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -55,7 +56,7 @@ class IdleComparisonTest {
                     MusterConfig.read(Map.of("muster.node.id", id)::get, List.of())
                             .orThrow(),
                     (peer, payload) -> outbox.add(payload),
-                    new EventHub(NodeEnvironment.REAL),
+                    new EventHub(NodeEnvironment.REAL, ContainerContext.NONE),
                     new NodeMetrics(),
                     () -> now,
                     () -> {
