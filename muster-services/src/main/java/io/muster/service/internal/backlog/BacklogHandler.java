@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps the handler of a group of beans, and keeps the events of change streams and the work that writes start in an
+ * Wraps the handler of a group of beans, and keeps the events of change streams and the work that writes start in a
  * {@link Backlog}.
  *
  * <p>While the backlog is empty, a snapshot is that of the wrapped handler. Otherwise it starts with the byte 0xC1,

@@ -3,7 +3,7 @@ package io.muster.service.internal.backlog;
 import io.muster.service.internal.EventPosition;
 import java.util.List;
 
-/** The service to which an {@link BacklogRelay} delivers. It takes each position once. Confined to that relay. */
+/** The service to which a {@link BacklogRelay} delivers. It takes each position once. Confined to that relay. */
 public interface Destination {
     /** Returns whether a target belongs to this service. */
     boolean takes(Backlog.Target target);
