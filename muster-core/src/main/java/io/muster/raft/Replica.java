@@ -247,16 +247,13 @@ public final class Replica {
                         state.termSequence());
             case Message.ReadIndexReply reply ->
                 state.effects.add(new Effect.RefuseRead(reply.read(), new Refusal.NotLeader(state.leader)));
-            case Message.AppendReply _ -> {}
-            case Message.HeartbeatReply _ -> {}
-            case Message.VoteReply _ -> {}
+            case Message.AppendReply _, Message.HeartbeatReply _, Message.VoteReply _ -> {}
             case Message.SnapshotOffer offer ->
                 state.effects.sendWhenDurable(
                         new Message.AppendReply(
                                 group, self, offer.from(), state.term(), offer.request(), false, 0, EntryId.ZERO),
                         state.termSequence());
-            case Message.TimeoutNow _ -> {}
-            case Message.Vote _ -> {}
+            case Message.TimeoutNow _, Message.Vote _ -> {}
         }
     }
 

@@ -101,13 +101,8 @@ public final class ShapeWalk {
             case MapShape map -> List.of(map.key(), map.inner());
             case RecordShape record -> parts(record.members());
             case ObjectShape object -> parts(object.members());
-            case Scalar<?> _ -> List.of();
-            case EnumShape<?> _ -> List.of();
-            case JsonLikeShape _ -> List.of();
-            case PropertiesShape _ -> List.of();
-            case JsonShape _ -> List.of();
-            case ValueCodecShape _ -> List.of();
-            case GraphShape _ -> List.of();
+            case Scalar<?> _, EnumShape<?> _, JsonLikeShape _, PropertiesShape _, JsonShape _ -> List.of();
+            case ValueCodecShape _, GraphShape _ -> List.of();
         };
     }
 

@@ -118,10 +118,7 @@ abstract class Copier implements Occurrence.Content {
                                     case RecordShape record ->
                                         !record.type().isInterface()
                                                 && !record.members().mayOmit();
-                                    case SumShape _ -> true;
-                                    case OptionalShape<?> _ -> true;
-                                    case CollectionShape _ -> true;
-                                    case MapShape _ -> true;
+                                    case SumShape _, OptionalShape<?> _, CollectionShape _, MapShape _ -> true;
                                     case ArrayShape _ -> true;
                                     case AtomicShape atomic -> !FieldNotes.hasOccurrences(atomic);
                                     case Scalar<?> _ -> true;

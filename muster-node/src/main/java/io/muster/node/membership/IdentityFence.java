@@ -63,10 +63,7 @@ public final class IdentityFence {
      */
     public boolean accepts(Message message) {
         return switch (message) {
-            case Message.Append _ -> true;
-            case Message.Heartbeat _ -> true;
-            case Message.SnapshotOffer _ -> true;
-            case Message.ReadIndexReply _ -> true;
+            case Message.Append _, Message.Heartbeat _, Message.SnapshotOffer _, Message.ReadIndexReply _ -> true;
             case Message.Vote _ -> true;
             case Message.AppendReply reply -> isTrusted(reply.from());
             case Message.HeartbeatReply reply -> isTrusted(reply.from());

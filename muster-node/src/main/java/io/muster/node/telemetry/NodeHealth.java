@@ -191,8 +191,7 @@ public final class NodeHealth {
     private static StorageException.Reason reason(Throwable thrown) {
         return switch (thrown) {
             case LogFailedException failed when failed.full() -> StorageException.Reason.DISK_FULL;
-            case LogDamagedException _ -> StorageException.Reason.CORRUPT;
-            case SnapshotDamagedException _ -> StorageException.Reason.CORRUPT;
+            case LogDamagedException _, SnapshotDamagedException _ -> StorageException.Reason.CORRUPT;
             default -> StorageException.Reason.FAILED;
         };
     }

@@ -126,8 +126,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         return switch (command) {
             case ShardCommand.Upgrade upgrade -> upgrade.level();
             case ShardCommand.Run run when run.context() != null -> Levels.JOBS_AND_RETRIES;
-            case ShardCommand.RelayPiece _ -> Levels.JOBS_AND_RETRIES;
-            case ShardCommand.SetKeyWindow _ -> Levels.JOBS_AND_RETRIES;
+            case ShardCommand.RelayPiece _, ShardCommand.SetKeyWindow _ -> Levels.JOBS_AND_RETRIES;
             case ShardCommand.SetClock _ -> Levels.TIME_OF_DAY;
             case ShardCommand.SetLimit _ -> Levels.WORK_FROM_WRITES;
             case ShardCommand.Evict _ -> Levels.ONE_BUDGET;

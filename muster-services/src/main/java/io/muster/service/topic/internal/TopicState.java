@@ -60,10 +60,8 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
     public int level(TopicCommand command) {
         return switch (command) {
             case TopicCommand.SetClock _ -> Levels.TIME_OF_DAY;
-            case TopicCommand.Evict _ -> Levels.ONE_BUDGET;
-            case TopicCommand.Republish _ -> Levels.ONE_BUDGET;
-            case TopicCommand.Upgrade _ -> Levels.LARGE_EVENTS;
-            case TopicCommand.Piece _ -> Levels.LARGE_EVENTS;
+            case TopicCommand.Evict _, TopicCommand.Republish _ -> Levels.ONE_BUDGET;
+            case TopicCommand.Upgrade _, TopicCommand.Piece _ -> Levels.LARGE_EVENTS;
             case TopicCommand.Relay it ->
                 it.events().stream().anyMatch(event -> event.position().recovery() != 0) ? Levels.LARGE_EVENTS : 1;
             default -> 1;

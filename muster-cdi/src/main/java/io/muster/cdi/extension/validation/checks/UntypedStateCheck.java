@@ -138,8 +138,7 @@ record UntypedStateCheck(DataFlow flow, Method write, String where, Problems pro
 
     private boolean isStorable(HeapObject object, List<Type> expected, String field) {
         return switch (object) {
-            case HeapObject.Blank _ -> true;
-            case HeapObject.Literal _ -> true;
+            case HeapObject.Blank _, HeapObject.Literal _ -> true;
             case HeapObject.State state -> state.field().equals(field) || isPlain(typeOf(state.field()));
             // An argument has passed its codec, so each Object in it is plain.
             case HeapObject.Given given ->
