@@ -21,24 +21,10 @@ import org.jspecify.annotations.Nullable;
  *      magic, HELLO  ---------------->            checks, joins
  *      joins         &lt;----------------  magic, HELLO_OK      or: magic, GOODBYE
  * </pre>
+ *
+ * @param later queues a callback to the transport's receiver; the callbacks run later, in order
  */
-final class Handshakes {
-    private final LinkTable table;
-    private final PeerTable peers;
-    private final LinkLog log;
-    private final Consumer<Consumer<Transport.Receiver>> later;
-
-    /**
-     * Creates the handshake handler of a transport.
-     *
-     * @param later queues a callback to the transport's receiver; the callbacks run later, in order
-     */
-    Handshakes(LinkTable table, PeerTable peers, LinkLog log, Consumer<Consumer<Transport.Receiver>> later) {
-        this.table = table;
-        this.peers = peers;
-        this.log = log;
-        this.later = later;
-    }
+record Handshakes(LinkTable table, PeerTable peers, LinkLog log, Consumer<Consumer<Transport.Receiver>> later) {
 
     /**
      * Sends the HELLO message that starts the handshake on a newly connected outbound socket. Does nothing for an

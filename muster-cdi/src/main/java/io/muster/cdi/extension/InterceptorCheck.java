@@ -29,22 +29,10 @@ import java.util.function.Supplier;
  *
  * <p>The deploying thread runs this check once, when the container can resolve interceptors. The container does not
  * reveal what the {@code beans.xml} of another archive enables, so that case is a warning.
+ *
+ * @param withoutPriority interceptors that only a {@code beans.xml} can enable
  */
-final class InterceptorCheck {
-    private final BeanManager container;
-    private final List<AnnotatedType<?>> withoutPriority;
-    private final Problems problems;
-
-    /**
-     * Creates the check from the results of discovery.
-     *
-     * @param withoutPriority interceptors that only a {@code beans.xml} can enable
-     */
-    InterceptorCheck(BeanManager container, List<AnnotatedType<?>> withoutPriority, Problems problems) {
-        this.container = container;
-        this.withoutPriority = withoutPriority;
-        this.problems = problems;
-    }
+record InterceptorCheck(BeanManager container, List<AnnotatedType<?>> withoutPriority, Problems problems) {
 
     /** Checks the interceptors of every routed method. */
     void check(ReplicatedBean<?> bean) {

@@ -39,24 +39,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Without an active release, no trial precedes the use of the data, so a build that would misread it must not start.
  * The only node of a development cluster must start whatever has changed, so it examines its data beforehand.
+ *
+ * @param thorough whether the check also loads the data, to find out whether the build can use it
  */
-public final class StoredDataCheck {
+public record StoredDataCheck(MusterConfig config, NodeStorage storage, OutlineFile outlines, boolean thorough) {
     private static final int PAGE_BYTES = 1 << 20;
 
-    private final MusterConfig config;
-    private final NodeStorage storage;
-    private final OutlineFile outlines;
-    private final boolean thorough;
-
-    /**
-     * Creates a check. If {@code thorough} is true, it also loads the data to find out whether the build can use it.
-     */
-    public StoredDataCheck(MusterConfig config, NodeStorage storage, OutlineFile outlines, boolean thorough) {
-        this.config = config;
-        this.storage = storage;
-        this.outlines = outlines;
-        this.thorough = thorough;
-    }
 
     /**
      * Checks each group's data against its handler, and records the handlers' outlines as those of the last build. The

@@ -29,22 +29,11 @@ import java.util.Map;
  * <p>The copy is a data directory of its own, named {@code superseded-N}. It is durable before the log forgets the
  * group, so a crash can only leave a further copy.
  */
-public final class SupersededLogs {
+public record SupersededLogs(LogOpener opener, LogOwner owner, LogStore log, SnapshotStore snapshots) {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final String PREFIX = "superseded-";
     private static final int PAGE_BYTES = 1 << 20;
 
-    private final LogOpener opener;
-    private final LogOwner owner;
-    private final LogStore log;
-    private final SnapshotStore snapshots;
-
-    SupersededLogs(LogOpener opener, LogOwner owner, LogStore log, SnapshotStore snapshots) {
-        this.opener = opener;
-        this.owner = owner;
-        this.log = log;
-        this.snapshots = snapshots;
-    }
 
     /** Makes the next start set a group aside, because its successor has reached a term. The caller syncs the log. */
     public static void mark(LogStore log, int group, long successorTerm) {

@@ -19,7 +19,7 @@ import io.muster.wire.FrameLimits;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the writes that other nodes have forwarded to this leader. */
-public final class ForwardedWriteReplies {
+public record ForwardedWriteReplies(int group, NodePorts node, LeaderPlacement placement, WriteAdmission admission) {
     private static final String CONFLICT = IdempotencyConflictException.CODE + " key used before";
     private static final String APPLIED = SessionExpiredException.CODE + " " + RefusalCode.ALREADY_APPLIED_PHRASE;
     private static final String NO_SESSION = SessionExpiredException.CODE + " session unknown";
@@ -27,17 +27,6 @@ public final class ForwardedWriteReplies {
 
     private static final int RELEASE_ENTRY_BYTES = 1024;
 
-    private final int group;
-    private final NodePorts node;
-    private final LeaderPlacement placement;
-    private final WriteAdmission admission;
-
-    public ForwardedWriteReplies(int group, NodePorts node, LeaderPlacement placement, WriteAdmission admission) {
-        this.group = group;
-        this.node = node;
-        this.placement = placement;
-        this.admission = admission;
-    }
 
     /**
      * Sends the outcome of a write to the node that forwarded it, after this leader has applied the write's log entry.

@@ -22,19 +22,8 @@ import java.util.NoSuchElementException;
  * Reports problems 1011 and 1114 for replicated beans that are injected by an interface or superclass. The container
  * can resolve those only after discovery.
  */
-final class InjectionCheck {
-    private final ReplicatedBean<?> bean;
-    private final BeanManager container;
-    private final Map<Class<?>, ReplicatedBean<?>> all;
-    private final Problems problems;
-
-    InjectionCheck(
+record InjectionCheck(
             ReplicatedBean<?> bean, BeanManager container, Map<Class<?>, ReplicatedBean<?>> all, Problems problems) {
-        this.bean = bean;
-        this.container = container;
-        this.all = all;
-        this.problems = problems;
-    }
 
     /** Checks an injection point that the container resolves. */
     void check(InjectionPoint point) {

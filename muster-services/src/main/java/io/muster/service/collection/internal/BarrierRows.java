@@ -14,7 +14,7 @@ import java.util.Set;
  * waits, the entry's priority is the negated number of required parties. Once the barrier has opened, the priority is
  * the token that identifies that opening, the barrier's round. Each caller removes its own entry.
  */
-final class BarrierRows {
+record BarrierRows(DataTable table, Counter arrivals, Tokens tokens) {
     /** How long a waiting call counts as present after its last {@code Arrive} command. */
     static final Duration WAITING_TTL = Duration.ofSeconds(10);
 
@@ -23,15 +23,6 @@ final class BarrierRows {
      */
     private static final Duration PASSED_TTL = Duration.ofDays(1);
 
-    private final DataTable table;
-    private final Counter arrivals;
-    private final Tokens tokens;
-
-    BarrierRows(DataTable table, Counter arrivals, Tokens tokens) {
-        this.table = table;
-        this.arrivals = arrivals;
-        this.tokens = tokens;
-    }
 
     private static NavigableMap<DataTable.Rank, Bytes> waiting(DataTable table, String name) {
         return table.ranks(name).headMap(new DataTable.Rank(0, 0), false);

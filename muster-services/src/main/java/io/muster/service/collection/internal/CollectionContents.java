@@ -12,21 +12,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The collections of one replica, as an administrator sees them. The replica must not change during a call. */
-public final class CollectionContents {
-    private final DataTable table;
-    private final CollectionTypes types;
-    private final Instant now;
-    private final Consumer<String> guard;
+public record CollectionContents(DataTable table, CollectionTypes types, Instant now, Consumer<String> guard) {
 
     /** A collection that has entries. {@code bytes} is what counts against {@code muster.collections.max-bytes}. */
     public record CollectionInfo(String name, String type, int size, long bytes) {}
-
-    CollectionContents(DataTable table, CollectionTypes types, Instant now, Consumer<String> guard) {
-        this.table = table;
-        this.types = types;
-        this.now = now;
-        this.guard = guard;
-    }
 
     static IllegalArgumentException unknownClasses(String name) {
         return new IllegalArgumentException("the application has not opened a collection '" + Names.shown(name, 100)

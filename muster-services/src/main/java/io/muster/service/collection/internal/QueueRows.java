@@ -12,19 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Stores the queues with acknowledgements. The priority of a taken element is the token of its delivery, so the
  * available elements rank first, by arrival.
  */
-final class QueueRows {
+record QueueRows(DataTable table, Counter arrivals, Tokens tokens) {
     static final long AVAILABLE = 0;
     private static final long DELAYED = Long.MAX_VALUE;
 
-    private final DataTable table;
-    private final Counter arrivals;
-    private final Tokens tokens;
-
-    QueueRows(DataTable table, Counter arrivals, Tokens tokens) {
-        this.table = table;
-        this.arrivals = arrivals;
-        this.tokens = tokens;
-    }
 
     /** Returns the key of the oldest available element, or null. */
     static @Nullable Bytes head(DataTable table, String name) {

@@ -21,12 +21,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Imports lines into one field of a bean. */
-final class BeanImports implements ImportTarget<byte[]> {
-    private final MusterNode node;
-    private final String group;
-    private final String bean;
-    private final Duration timeout;
-    private final Found found;
+record BeanImports(MusterNode node, String group, String bean, Found found, Duration timeout) implements ImportTarget<byte[]> {
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Found(
@@ -35,14 +30,6 @@ final class BeanImports implements ImportTarget<byte[]> {
             FieldImport lines,
             StateObject.Importer importer,
             byte @Nullable [] initial) {}
-
-    private BeanImports(MusterNode node, String group, String bean, Found found, Duration timeout) {
-        this.node = node;
-        this.group = group;
-        this.bean = bean;
-        this.timeout = timeout;
-        this.found = found;
-    }
 
     /** Returns the import of a field, or empty if the bean names that field in {@code @Dropped}. */
     static Optional<BeanImports> of(MusterNode node, String group, String bean, String field, Duration timeout) {

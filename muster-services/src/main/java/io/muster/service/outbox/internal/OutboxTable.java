@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every change names one row by its primary key and commits at once. The relay therefore never waits for a
  * transaction of the application. Only the first row of a batch decides whether that batch is due or dead.
  */
-final class OutboxTable {
+record OutboxTable(Connections connections, String cluster, Host host) {
     /** The most rows that the relay reads at once. Each may have 256 KiB. */
     static final int PAGE = 16;
 
@@ -46,9 +46,6 @@ final class OutboxTable {
             " from muster_outbox other where other.cluster_name = o.cluster_name and other.batch = o.batch";
     private static final String FIRST = " and not exists (select 1" + SAME_BATCH + " and other.seq < o.seq)";
 
-    private final Connections connections;
-    private final String cluster;
-    private final Host host;
 
     /** The oldest row that the relay could send. {@code text} says why it waits, and appears in the health data. */
     record Oldest(RowId id, long created, String text) {}
@@ -56,12 +53,6 @@ final class OutboxTable {
     /** A survey of the table: the number of rows, the number of dead letters among them, and the oldest row. */
     record Survey(long rows, long dead, @Nullable Oldest oldest) {
         static final Survey EMPTY = new Survey(0, 0, null);
-    }
-
-    OutboxTable(Connections connections, String cluster, Host host) {
-        this.connections = connections;
-        this.cluster = cluster;
-        this.host = host;
     }
 
     private long now() {

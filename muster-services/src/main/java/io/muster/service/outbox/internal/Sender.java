@@ -18,14 +18,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Makes one attempt at the effect of a row, and classifies the outcome. This class is thread-safe. */
-final class Sender {
+record Sender(Clients clients, OutboxTable table, KeyReleases releases) {
     /** The error codes that concern the configuration of one node. They are not final: another node may succeed. */
     private static final Set<String> FAULTS_OF_A_NODE =
             Set.of(ServiceCodes.NOT_ENABLED, ServiceCodes.OTHER_SHARD_COUNT, ServiceCodes.NO_SUCH_SHARD_GROUP);
 
-    private final Clients clients;
-    private final OutboxTable table;
-    private final KeyReleases releases;
 
     /** How an attempt has ended. */
     enum Verdict {
@@ -51,12 +48,6 @@ final class Sender {
         Result(Verdict verdict, String reason) {
             this(verdict, reason, null);
         }
-    }
-
-    Sender(Clients clients, OutboxTable table, KeyReleases releases) {
-        this.releases = releases;
-        this.clients = clients;
-        this.table = table;
     }
 
     Result send(Row row) {

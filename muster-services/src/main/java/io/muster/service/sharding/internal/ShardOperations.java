@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Implements {@link Sharding}. */
-final class ShardOperations implements Sharding {
+record ShardOperations(Shards shards, ShardBalancer balancer, PlacementPlanner planner) implements Sharding {
     /**
      * The size of idempotency keys is rounded down to this unit, so that a shard without rows reports 0 although a few
      * keys remain.
@@ -21,15 +21,6 @@ final class ShardOperations implements Sharding {
 
     private static final int WEIGHT_MAX = 1000;
 
-    private final Shards shards;
-    private final ShardBalancer balancer;
-    private final PlacementPlanner planner;
-
-    ShardOperations(Shards shards, ShardBalancer balancer, PlacementPlanner planner) {
-        this.planner = planner;
-        this.shards = shards;
-        this.balancer = balancer;
-    }
 
     @Override
     public List<ShardStatus> status() {

@@ -45,34 +45,23 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the starts of the built-in engine, after it has checked that their shards and queues have room. */
-final class JournalStarter {
+record JournalStarter(
+            JournalEngine engine,
+            PartClient<JournalState, JournalCommand, JournalReply> client,
+            SensitiveFields sensitive,
+            QueueClient queues) {
     private static final int BATCH_STARTS_MAX = 500;
     private static final int BATCH_BYTES_MAX = 256 << 10;
 
     /** An upper bound on the bytes that the shard's envelope and the batch add to the starts in a command. */
     private static final int BATCH_OVERHEAD = 100;
 
-    private final JournalEngine engine;
-    private final PartClient<JournalState, JournalCommand, JournalReply> client;
-    private final SensitiveFields sensitive;
-    private final QueueClient queues;
 
     /** Starts for one shard, and their positions in the caller's list. */
     private static final class Batch {
         final List<JournalCommand.Start> starts = new ArrayList<>();
         final List<Integer> positions = new ArrayList<>();
         int bytes;
-    }
-
-    JournalStarter(
-            JournalEngine engine,
-            PartClient<JournalState, JournalCommand, JournalReply> client,
-            SensitiveFields sensitive,
-            QueueClient queues) {
-        this.engine = engine;
-        this.client = client;
-        this.sensitive = sensitive;
-        this.queues = queues;
     }
 
     WorkflowEngine.Launched start(WorkflowType type, String name, Bytes input, WorkflowEngine.Launch launch) {
