@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *                    int sequence, answer
  *  "receipts" 1  present once an entry has pinned a key or asked for shrinking:
  *                int index of the last key that shrinking has visited, int count, count times:
- *                  the {@link ReceiptBlock.Header}, bool whether the receipts follow, and those in ascending
+ *                  the {@code ReceiptBlock.Header}, bool whether the receipts follow, and those in ascending
  *                  order, 4,096 in each bin
  *  "omitted"  1  the {@link OmittedKeys}; only in the base of a switch, whose "keys" are then the later ones
  *  "keys"     1  int count, count times, the oldest first:

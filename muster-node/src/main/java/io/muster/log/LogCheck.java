@@ -92,7 +92,12 @@ public final class LogCheck {
         return new TreeMap<>(bases);
     }
 
-    /** Like {@link #dump}, but also passes each record's payload, which is valid only during the callback. */
+    /**
+     * Passes the readable records of a locked data directory to a consumer, in write order. A payload is valid only
+     * during the callback.
+     *
+     * @throws LogFailedException if a file is not a segment, or a newer version wrote it
+     */
     public static void dumpPayloads(LogDevice device, BiConsumer<? super Entry, ByteBuffer> each) {
         LogWalk.Visitor records = new LogWalk.Visitor() {
             @Override
