@@ -111,8 +111,7 @@ public final class ReplicatedState {
     }
 
     /**
-     * Restores this new state from a snapshot, like {@link #load}. If
-     * the snapshot is of another release, the result is on standby.
+     * Restores this new state from a snapshot. If the snapshot is of another release, the result is on standby.
      */
     public ReplicatedState load(InputStream in) throws IOException {
         StateFormat.Reader reader = new StateFormat.Reader(in);
