@@ -2,7 +2,6 @@ package io.muster.apply.entry;
 
 import io.muster.CommandId;
 import io.muster.WriteOptions;
-import io.muster.apply.ReplicatedState;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
@@ -270,7 +269,7 @@ public final class Envelope {
      * Validates the untrusted payload of a COMMAND or SESSION log entry before it is proposed. An unreadable entry
      * would halt every replica once it is committed.
      *
-     * @throws MalformedEnvelopeException if {@link ReplicatedState} could not apply the envelope
+     * @throws MalformedEnvelopeException if a replica could not apply the envelope
      */
     public static void check(EntryKind kind, byte[] envelope) {
         switch (kind) {

@@ -36,7 +36,7 @@ class MutantTest {
     void aQuotationMustOccurExactlyOnce() {
         Mutant many = parse("MU1 Fault.\nin Replica\n- return").getFirst();
         assertThrows(IllegalStateException.class, many::sources);
-        Mutant none = parse("MU1 Fault.\nin Replica\n- noSuchName").getFirst();
+        Mutant none = parse("MU1 Fault.\nin Replica\n- noSuchName()").getFirst();
         Exception absent = assertThrows(IllegalStateException.class, none::sources);
         assertTrue(absent.getMessage().startsWith("MU1: these tokens occur 0 times"), absent::getMessage);
     }
