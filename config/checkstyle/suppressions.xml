@@ -10,8 +10,6 @@
   <suppress checks="MissingJavadocMethod" files="[\\/]io[\\/]muster[\\/](cdi[\\/](extension|guard|health|metrics|result|service)|service[\\/](\w+[\\/])?internal|testing[\\/](files|host|nemesis))[\\/]"/>
   <!-- Its builder is released as a nested class, so it cannot move to a file of its own. -->
   <suppress checks="FileLength" files="[\\/]MusterNode\.java$"/>
-  <!-- A released record keeps its earlier constructor. -->
-  <suppress checks="ParameterNumber" files="[\\/]muster[\\/]Member\.java$"/>
   <!-- The application of the runtime suite is test code. -->
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]muster-runtimes[\\/]"/>
   <!-- Constructors of records that leave out the latest components. -->

@@ -68,19 +68,6 @@ public record Member(
         labels = Set.copyOf(labels);
     }
 
-    /** Creates a member whose round-trip time is unknown. */
-    public Member(
-            String id,
-            String address,
-            Role role,
-            State state,
-            long matchIndex,
-            long lag,
-            long lastContactMillis,
-            Set<String> labels) {
-        this(id, address, role, state, matchIndex, lag, lastContactMillis, labels, -1);
-    }
-
     /**
      * Checks labels by the rules of {@code muster.node.labels}.
      *

@@ -1,6 +1,7 @@
 package io.muster.cdi;
 
 import io.muster.BulkResult;
+import io.muster.scope.ThreadScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * timeout there, the longest timeout of the methods applies. This class is not thread-safe.
  */
 public final class Bulk {
-    private static final ScopedValue<Recording> CURRENT = ScopedValue.newInstance();
+    private static final ThreadScope<Recording> CURRENT = new ThreadScope<>();
 
     private final List<Call> calls = new ArrayList<>();
 
@@ -42,7 +43,7 @@ public final class Bulk {
      */
     public <X extends Exception> Bulk add(CallOptions.Action<X> block) throws X {
         Recording recording = new Recording();
-        ScopedValue.where(CURRENT, recording).<Recording, X>call(() -> {
+        CURRENT.where(recording).<Recording, X>call(() -> {
             block.run();
             return recording;
         });
@@ -91,7 +92,7 @@ public final class Bulk {
 
     /** Returns the block of {@link #add} that the calling thread is running, if any. Used by Muster's interceptors. */
     public static Optional<Recording> recording() {
-        return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
+        return Optional.ofNullable(CURRENT.current());
     }
 
     /** A recorded write. Only Muster implements this interface. */

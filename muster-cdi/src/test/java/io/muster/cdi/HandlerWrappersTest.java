@@ -87,6 +87,7 @@ class HandlerWrappersTest {
                         .toList();
     }
 
+    @SuppressWarnings("ReferenceEquality") // a component that is passed on unchanged needs no check
     private List<String> lostBy(CommandHandler wrapper) throws ReflectiveOperationException {
         List<String> lost = new ArrayList<>(notPassedOn(wrapper, CommandHandler.class));
         for (RecordComponent component : HandlerTraits.class.getRecordComponents()) {

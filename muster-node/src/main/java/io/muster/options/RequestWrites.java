@@ -1,6 +1,7 @@
 package io.muster.options;
 
 import io.muster.Outcome;
+import io.muster.scope.ThreadScope;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -14,7 +15,7 @@ public final class RequestWrites {
     /** One for each running application that serves requests. */
     private static final Set<Supplier<@Nullable RequestWrites>> FINDERS = new CopyOnWriteArraySet<>();
 
-    private static final ScopedValue<RequestWrites> CARRIED = ScopedValue.newInstance();
+    private static final ThreadScope<RequestWrites> CARRIED = new ThreadScope<>();
 
     private final Tally keyed = new Tally();
     private final Tally keyless = new Tally();
@@ -47,7 +48,7 @@ public final class RequestWrites {
     /** Returns the request of the calling thread, or null. */
     public static @Nullable RequestWrites current() {
         RequestWrites active = active();
-        return active == null && CARRIED.isBound() ? CARRIED.get() : active;
+        return active == null ? CARRIED.current() : active;
     }
 
     private static @Nullable RequestWrites active() {
@@ -66,7 +67,7 @@ public final class RequestWrites {
         return request == null
                 ? executor
                 : task -> executor.execute(
-                        () -> ScopedValue.where(CARRIED, request).run(task));
+                        () -> CARRIED.where(request).run(task));
     }
 
     /** Returns the block of the request that the container has propagated to the calling thread, or null. */

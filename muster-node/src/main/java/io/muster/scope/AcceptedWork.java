@@ -9,23 +9,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AcceptedWork {
     /** The topic whose message the thread handles, if any. */
-    private static final ScopedValue<Optional<String>> TOPIC = ScopedValue.newInstance();
+    private static final ThreadScope<Optional<String>> TOPIC = new ThreadScope<>();
 
     private AcceptedWork() {}
 
     /** Runs work with this thread marked. A consumer names its topic, and other work passes null. */
     public static <T extends @Nullable Object, X extends Throwable> T run(
             @Nullable String topic, ScopedValue.CallableOp<T, X> work) throws X {
-        return ScopedValue.where(TOPIC, Optional.ofNullable(topic)).call(work);
+        return TOPIC.where(Optional.ofNullable(topic)).call(work);
     }
 
     /** Returns whether this thread is marked. */
     public static boolean isRunning() {
-        return TOPIC.isBound();
+        return TOPIC.current() != null;
     }
 
     /** Returns whether this thread handles a message of a topic. */
     public static boolean consumes(String topic) {
-        return isRunning() && TOPIC.get().equals(Optional.of(topic));
+        return Optional.of(topic).equals(TOPIC.current());
     }
 }

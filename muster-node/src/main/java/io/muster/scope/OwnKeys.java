@@ -7,17 +7,17 @@ import java.util.function.Supplier;
  * window, like those of {@link AcceptedWork}, but their writes may exceed no limit.
  */
 public final class OwnKeys {
-    private static final ScopedValue<Boolean> MARKED = ScopedValue.newInstance();
+    private static final ThreadScope<Boolean> MARKED = new ThreadScope<>();
 
     private OwnKeys() {}
 
     /** Runs an action with this thread marked, and returns its result. */
     public static <T> T use(Supplier<T> action) {
-        return ScopedValue.where(MARKED, true).call(action::get);
+        return MARKED.where(true).call(action::get);
     }
 
     /** Returns whether this thread is marked. */
     public static boolean areUsed() {
-        return MARKED.isBound();
+        return MARKED.current() != null;
     }
 }

@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
  * services implement it for the work that they run, which has no caller that could repeat a write.
  */
 public abstract class WriteWait {
-    private static final ScopedValue<WriteWait> CURRENT = ScopedValue.newInstance();
+    private static final ThreadScope<WriteWait> CURRENT = new ThreadScope<>();
 
     /** Returns the wait of this thread, or null if its writes fail when they are refused. */
     public static @Nullable WriteWait current() {
-        return CURRENT.isBound() ? CURRENT.get() : null;
+        return CURRENT.current();
     }
 
     /** Runs work whose writes on the calling thread use this wait. */
     public final <T extends @Nullable Object, X extends Throwable> T cover(ScopedValue.CallableOp<T, X> work) throws X {
-        return ScopedValue.where(CURRENT, this).call(work);
+        return CURRENT.where(this).call(work);
     }
 
     /** Records that a write begins. Calls may nest, and each needs one {@link #end}. */

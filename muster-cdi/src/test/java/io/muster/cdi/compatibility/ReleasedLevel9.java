@@ -36,6 +36,7 @@ final class ReleasedLevel9 implements AutoCloseable {
     private final ReleasedCluster cluster;
 
     final class Hooks {
+        @SuppressWarnings("DoNotCallSuggester") // the node calls it
         void deliver(String server) throws IOException {
             throw new IOException(server + " has answered 503");
         }

@@ -1,5 +1,6 @@
 package io.muster.node.threads;
 
+import io.muster.scope.ThreadScope;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -28,7 +29,7 @@ public enum SystemThreads {
      */
     private static final long IDLE_NANOS = 1_500_000_000L;
 
-    private static final ScopedValue<Boolean> OWN_WORK = ScopedValue.newInstance();
+    private static final ThreadScope<Boolean> OWN_WORK = new ThreadScope<>();
     private static final ScheduledThreadPoolExecutor TIMER = timer();
 
     @SuppressWarnings("ImmutableEnumChecker") // one pool for the process
@@ -48,7 +49,7 @@ public enum SystemThreads {
      * futures of the thread's asynchronous calls are completed on the {@link #CALLBACKS} pool.
      */
     public static boolean callerIsSystem(NodeEnvironment environment) {
-        return OWN_WORK.isBound() && environment.hasSystemThreads();
+        return OWN_WORK.current() != null && environment.hasSystemThreads();
     }
 
     /**
@@ -56,7 +57,7 @@ public enum SystemThreads {
      * calls made meanwhile are completed on the {@link #CALLBACKS} pool instead of on application threads.
      */
     public static <T> T asSystem(Supplier<T> calls) {
-        return ScopedValue.where(OWN_WORK, true).call(calls::get);
+        return OWN_WORK.where(true).call(calls::get);
     }
 
     /**
@@ -77,7 +78,7 @@ public enum SystemThreads {
                 .name(name)
                 .daemon()
                 .inheritInheritableThreadLocals(false)
-                .unstarted(() -> ScopedValue.where(OWN_WORK, true).run(task));
+                .unstarted(() -> OWN_WORK.where(true).run(task));
         thread.setContextClassLoader(SystemThreads.class.getClassLoader());
         return thread;
     }

@@ -4,6 +4,7 @@ import io.muster.IdempotencyConflictException;
 import io.muster.options.KeyClaim;
 import io.muster.options.OptionScope;
 import io.muster.scope.ReplayScope;
+import io.muster.scope.ThreadScope;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestKey {
     /** The keys for the commands of the write that this thread is making. */
-    private static final ScopedValue<Iterator<String>> OPEN = ScopedValue.newInstance();
+    private static final ThreadScope<Iterator<String>> OPEN = new ThreadScope<>();
 
     /** A call that gets its idempotency key, or null. */
     public interface Keyed<T extends @Nullable Object, X extends Throwable> {
@@ -37,7 +38,7 @@ public final class RequestKey {
 
     /** Returns whether this thread is making the write of a block with a key. */
     public static boolean isOpen() {
-        return OPEN.isBound();
+        return OPEN.current() != null;
     }
 
     /** Passes a call its own key if it has one, and otherwise runs it as the write of the block, with the next key. */
@@ -67,7 +68,7 @@ public final class RequestKey {
                 .map(n -> derive(n + "/" + key))
                 .iterator();
         try {
-            return ScopedValue.where(OPEN, keys).<T, X>call(() -> WriteOutcomes.record(call));
+            return OPEN.where(keys).<T, X>call(() -> WriteOutcomes.record(call));
         } catch (Throwable e) {
             claim.giveBack(WriteOutcomes.of(e));
             if (e instanceof IdempotencyConflictException conflict && key != null) {
@@ -92,7 +93,8 @@ public final class RequestKey {
      * follow one without effect, so that each repetition passes the same keys until it finds the result.
      */
     public static @Nullable String next() {
-        return isOpen() && OPEN.get().hasNext() ? OPEN.get().next() : null;
+        Iterator<String> keys = OPEN.current();
+        return keys != null && keys.hasNext() ? keys.next() : null;
     }
 
     /** Returns the key of the first command of the block's write, or null if that write is over. */

@@ -5,6 +5,7 @@ import io.muster.Outcome;
 import io.muster.options.OptionScope;
 import io.muster.options.RequestWrites;
 import io.muster.scope.ReplayScope;
+import io.muster.scope.ThreadScope;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -14,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /** Records the outcomes of the services' writes in the caller's request, whose answer depends on them. */
 public final class WriteOutcomes {
     /** Set during a call whose commands are not writes of their own. */
-    private static final ScopedValue<Boolean> INSIDE = ScopedValue.newInstance();
+    private static final ThreadScope<Boolean> INSIDE = new ThreadScope<>();
 
     private WriteOutcomes() {}
 
     /** Runs a call as one write of the request. */
     @SuppressWarnings("FutureReturnValueIgnored") // the caller gets the stage itself
     public static <T extends @Nullable Object, X extends Throwable> T record(OptionScope.Call<T, X> call) throws X {
-        if (INSIDE.isBound() || ReplayScope.current() != null) {
+        if (INSIDE.current() != null || ReplayScope.current() != null) {
             return call.run();
         }
         Consumer<Outcome> write = RequestWrites.track(OptionScope.current());
@@ -50,7 +51,7 @@ public final class WriteOutcomes {
 
     /** Runs a call that does not count as a write of the request. */
     public static <T extends @Nullable Object, X extends Throwable> T ignore(OptionScope.Call<T, X> call) throws X {
-        return ScopedValue.where(INSIDE, true).<T, X>call(call::run);
+        return INSIDE.where(true).<T, X>call(call::run);
     }
 
     /** Any other exception may be the result of an entity's method, so it counts as applied. */

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
 import io.muster.scope.ReplayScope;
+import io.muster.scope.ThreadScope;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplicaScope(
         Object node, String group, @Nullable ApplyContext context, Instant time) {
-    private static final ScopedValue<ReplicaScope> CURRENT = ScopedValue.newInstance();
+    private static final ThreadScope<ReplicaScope> CURRENT = new ThreadScope<>();
 
     /** The code that runs in a scope. */
     @FunctionalInterface
@@ -28,7 +29,7 @@ public record ReplicaScope(
 
     /** Returns the scope of the calling thread, or null. */
     public static @Nullable ReplicaScope current() {
-        return CURRENT.isBound() ? CURRENT.get() : null;
+        return CURRENT.current();
     }
 
     /** Runs {@code body} in this scope. */
@@ -37,7 +38,7 @@ public record ReplicaScope(
             // Decoding runs constructors, which may draw. Some replicas decode a command before they apply it.
             ReplayScope.nextSequence();
         }
-        return ScopedValue.where(CURRENT, this).<@Nullable Object, Throwable>call(body::run);
+        return CURRENT.where(this).<@Nullable Object, Throwable>call(body::run);
     }
 
     /** Returns whether this is the scope of an apply, and not of a read. */

@@ -6,6 +6,7 @@ import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codes.ServiceCodes;
 import io.muster.options.KeyClaim;
 import io.muster.options.OptionScope;
+import io.muster.scope.ThreadScope;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.ShardGroupResolver;
 import io.muster.service.entity.internal.inbox.Address;
@@ -37,7 +38,7 @@ final class EntityRun {
     /** The context value of a best-effort call that a repeated request would make again. */
     static final String FORBIDS_WRITES = "muster.forbids-writes";
 
-    private static final ScopedValue<EntityRun> CURRENT = ScopedValue.newInstance();
+    private static final ThreadScope<EntityRun> CURRENT = new ThreadScope<>();
     private static final int TELLS_MAX = 1000;
     private static final int NESTED_MAX = 10_000;
     private static final int TELL_BYTES_MAX = 4 << 20;
@@ -52,7 +53,6 @@ final class EntityRun {
     private final List<InboxCommand.Enqueue> tells = new ArrayList<>();
     private final Map<String, Integer> calls = new HashMap<>();
     private final List<String> nested = new ArrayList<>();
-    private @Nullable Thread thread;
     private @Nullable Bytes saved;
     private @Nullable Connection connection;
     private long tellBytes;
@@ -79,8 +79,7 @@ final class EntityRun {
     }
 
     static @Nullable EntityRun current() {
-        // The subtasks of a StructuredTaskScope inherit the binding, but a turn is not thread-safe.
-        return CURRENT.isBound() && Thread.currentThread().equals(CURRENT.get().thread) ? CURRENT.get() : null;
+        return CURRENT.current();
     }
 
     /** Runs the method of the current turn, and refuses its writes if the caller's key cannot reach them. */
@@ -101,9 +100,8 @@ final class EntityRun {
         Tracer.Span span = span(context);
         Runnable deactivate = span.activate();
         String error = null;
-        thread = Thread.currentThread();
         try {
-            return ScopedValue.where(CURRENT, this)
+            return CURRENT.where(this)
                     .call(() -> entity.type().container().run(() -> {
                         checkShardGroup();
                         return worker.registry().contexts().run(context, code);

@@ -1,5 +1,6 @@
 package io.muster.service.internal.sql;
 
+import io.muster.scope.ThreadScope;
 import io.muster.service.internal.Driver;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The transaction of the calling thread: that of JTA, or else that of a running SQL step. Thread-safe. */
 public final class CurrentTransaction {
-    private static final ScopedValue<Step> STEP = ScopedValue.newInstance();
+    private static final ThreadScope<Step> STEP = new ThreadScope<>();
 
     private final Supplier<Transactions> container;
 
@@ -26,7 +27,7 @@ public final class CurrentTransaction {
     static SqlSteps.Result ofStep(Supplier<SqlSteps.Result> attempt) {
         Step step = new Step();
         try {
-            return ScopedValue.where(STEP, step).call(attempt::get);
+            return STEP.where(step).call(attempt::get);
         } finally {
             step.listeners.forEach(Runnable::run);
         }
@@ -42,7 +43,7 @@ public final class CurrentTransaction {
         } catch (RuntimeException | LinkageError e) {
             Driver.LOG.log(Level.DEBUG, "the transaction manager has not answered", e);
         }
-        return STEP.isBound() ? STEP.get() : null;
+        return STEP.current();
     }
 
     /**

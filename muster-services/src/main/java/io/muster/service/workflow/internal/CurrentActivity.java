@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.scope.ThreadScope;
 import io.muster.service.workflow.ActivityContext;
 import java.sql.Connection;
 import java.util.Optional;
@@ -9,21 +10,22 @@ public final class CurrentActivity implements ActivityContext {
     /** The only instance. */
     public static final ActivityContext INSTANCE = new CurrentActivity();
 
-    private static final ScopedValue<ActivityContext> CURRENT = ScopedValue.newInstance();
+    private static final ThreadScope<ActivityContext> CURRENT = new ThreadScope<>();
 
     private CurrentActivity() {}
 
     /** Returns the binding under which the code of an attempt runs. */
     static ScopedValue.Carrier of(ActivityContext attempt) {
-        return ScopedValue.where(CURRENT, attempt);
+        return CURRENT.where(attempt);
     }
 
     private static ActivityContext current() {
-        if (!CURRENT.isBound()) {
+        ActivityContext attempt = CURRENT.current();
+        if (attempt == null) {
             throw Refusals.misuse("this thread runs no activity: use ActivityContext only in an activity that a"
                     + " workflow has called, and on its own thread");
         }
-        return CURRENT.get();
+        return attempt;
     }
 
     @Override

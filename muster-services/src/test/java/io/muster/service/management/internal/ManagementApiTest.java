@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.Member;
-import io.muster.json.Json;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.internal.operations.OperationSender;
@@ -114,13 +112,5 @@ class ManagementApiTest {
         cluster.sim().partition("n1");
         cluster.sim().runFor(ServiceCluster.TTL);
         assertEquals("n1", send(bearer(MONITOR), "GET", "node", "").headers().get(OperationSender.MINORITY));
-    }
-
-    @Test
-    void theMemberOfAnOlderNodeHasNoRoundTripTime() {
-        Member member = new Member("n2", "h:1", Member.Role.VOTER, Member.State.SYNCED, 4, 0, 1, Set.of("gpu"));
-        Map<String, Object> older = Json.fields(member);
-        assertEquals(-1L, older.remove("roundTripMicros"));
-        assertEquals(member, Json.as(Json.parse(Json.write(older)), Member.class));
     }
 }
