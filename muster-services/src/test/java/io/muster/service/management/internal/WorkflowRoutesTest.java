@@ -191,6 +191,8 @@ class WorkflowRoutesTest {
 
     @Test
     void aComputedNameIsKnownToTheNodeThatHasRunTheCode() throws IOException {
+        // A node that still verifies its code would replay the execution, and learn the name too.
+        cluster.sim().runFor(Duration.ofSeconds(5));
         start("k", "&signal=ask&value={\"text\":\"hi\"}");
         assertEquals(WorkflowState.WAITING, state("k"));
 
