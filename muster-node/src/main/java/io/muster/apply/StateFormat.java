@@ -1,7 +1,6 @@
 package io.muster.apply;
 
 import io.muster.apply.keys.OmittedKeys;
-import io.muster.apply.keys.ReceiptBlock;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.spi.StateWriter;

@@ -66,8 +66,7 @@ public final class RequestWrites {
         RequestWrites request = current();
         return request == null
                 ? executor
-                : task -> executor.execute(
-                        () -> CARRIED.where(request).run(task));
+                : task -> executor.execute(() -> CARRIED.where(request).run(task));
     }
 
     /** Returns the block of the request that the container has propagated to the calling thread, or null. */

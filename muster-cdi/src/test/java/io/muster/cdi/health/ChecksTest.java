@@ -117,8 +117,8 @@ class ChecksTest {
         @Override
         public ClusterStatus status(String group) {
             Member self = new Member("n1", "127.0.0.1:1", Member.Role.VOTER, Member.State.SELF, 1, 0, 0, Set.of(), -1);
-            Member gone =
-                    new Member("n2", "127.0.0.1:2", Member.Role.VOTER, Member.State.UNREACHABLE, 1, 0, 9_000, Set.of(), -1);
+            Member gone = new Member(
+                    "n2", "127.0.0.1:2", Member.Role.VOTER, Member.State.UNREACHABLE, 1, 0, 9_000, Set.of(), -1);
             return new ClusterStatus(
                     "n1",
                     "c",

@@ -30,7 +30,8 @@ class StatusResourceTest {
                 "LEADER",
                 3,
                 "n1",
-                List.of(new Member("n1", "h1:9993", Member.Role.VOTER, Member.State.SELF, 9, 0, 0, Set.of("b", "a"), -1)),
+                List.of(new Member(
+                        "n1", "h1:9993", Member.Role.VOTER, Member.State.SELF, 9, 0, 0, Set.of("b", "a"), -1)),
                 9,
                 8,
                 9,

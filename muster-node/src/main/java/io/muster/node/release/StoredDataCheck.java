@@ -45,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 public record StoredDataCheck(MusterConfig config, NodeStorage storage, OutlineFile outlines, boolean thorough) {
     private static final int PAGE_BYTES = 1 << 20;
 
-
     /**
      * Checks each group's data against its handler, and records the handlers' outlines as those of the last build. The
      * handlers' states are left unchanged.

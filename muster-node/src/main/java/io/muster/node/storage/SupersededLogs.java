@@ -34,7 +34,6 @@ public record SupersededLogs(LogOpener opener, LogOwner owner, LogStore log, Sna
     private static final String PREFIX = "superseded-";
     private static final int PAGE_BYTES = 1 << 20;
 
-
     /** Makes the next start set a group aside, because its successor has reached a term. The caller syncs the log. */
     public static void mark(LogStore log, int group, long successorTerm) {
         long commit = log.restored(group).hardState().commit();

@@ -27,7 +27,6 @@ public record ForwardedWriteReplies(int group, NodePorts node, LeaderPlacement p
 
     private static final int RELEASE_ENTRY_BYTES = 1024;
 
-
     /**
      * Sends the outcome of a write to the node that forwarded it, after this leader has applied the write's log entry.
      */

@@ -27,7 +27,10 @@ final class MutantWorker {
 
     /** Serves requests until the parent ends this process. The arguments are directories of other modules' tests. */
     static void main(String[] directories) throws IOException, ClassNotFoundException {
-        var _ = ProcessHandle.current().parent().map(parent -> parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1)));
+        var _ = ProcessHandle.current()
+                .parent()
+                .map(parent ->
+                        parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1)));
         URL[] urls = new URL[directories.length];
         for (int i = 0; i < urls.length; i++) {
             urls[i] = Path.of(directories[i]).toUri().toURL();

@@ -23,7 +23,7 @@ import java.util.NoSuchElementException;
  * can resolve those only after discovery.
  */
 record InjectionCheck(
-            ReplicatedBean<?> bean, BeanManager container, Map<Class<?>, ReplicatedBean<?>> all, Problems problems) {
+        ReplicatedBean<?> bean, BeanManager container, Map<Class<?>, ReplicatedBean<?>> all, Problems problems) {
 
     /** Checks an injection point that the container resolves. */
     void check(InjectionPoint point) {

@@ -23,7 +23,6 @@ record BarrierRows(DataTable table, Counter arrivals, Tokens tokens) {
      */
     private static final Duration PASSED_TTL = Duration.ofDays(1);
 
-
     private static NavigableMap<DataTable.Rank, Bytes> waiting(DataTable table, String name) {
         return table.ranks(name).headMap(new DataTable.Rank(0, 0), false);
     }

@@ -16,7 +16,6 @@ record QueueRows(DataTable table, Counter arrivals, Tokens tokens) {
     static final long AVAILABLE = 0;
     private static final long DELAYED = Long.MAX_VALUE;
 
-
     /** Returns the key of the oldest available element, or null. */
     static @Nullable Bytes head(DataTable table, String name) {
         Map.Entry<DataTable.Rank, Bytes> first = table.ranks(name).firstEntry();

@@ -21,7 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Imports lines into one field of a bean. */
-record BeanImports(MusterNode node, String group, String bean, Found found, Duration timeout) implements ImportTarget<byte[]> {
+record BeanImports(MusterNode node, String group, String bean, Found found, Duration timeout)
+        implements ImportTarget<byte[]> {
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Found(

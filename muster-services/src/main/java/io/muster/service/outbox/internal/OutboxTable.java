@@ -46,7 +46,6 @@ record OutboxTable(Connections connections, String cluster, Host host) {
             " from muster_outbox other where other.cluster_name = o.cluster_name and other.batch = o.batch";
     private static final String FIRST = " and not exists (select 1" + SAME_BATCH + " and other.seq < o.seq)";
 
-
     /** The oldest row that the relay could send. {@code text} says why it waits, and appears in the health data. */
     record Oldest(RowId id, long created, String text) {}
 

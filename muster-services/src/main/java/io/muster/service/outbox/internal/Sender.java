@@ -23,7 +23,6 @@ record Sender(Clients clients, OutboxTable table, KeyReleases releases) {
     private static final Set<String> FAULTS_OF_A_NODE =
             Set.of(ServiceCodes.NOT_ENABLED, ServiceCodes.OTHER_SHARD_COUNT, ServiceCodes.NO_SUCH_SHARD_GROUP);
 
-
     /** How an attempt has ended. */
     enum Verdict {
         DONE,

@@ -21,7 +21,6 @@ record ShardOperations(Shards shards, ShardBalancer balancer, PlacementPlanner p
 
     private static final int WEIGHT_MAX = 1000;
 
-
     @Override
     public List<ShardStatus> status() {
         return shards.layout().all().stream()

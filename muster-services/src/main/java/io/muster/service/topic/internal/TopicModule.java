@@ -106,13 +106,12 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
     }
 
     synchronized void relay(Group group, BacklogHandler source) {
-        source.onDrop(
-                topic -> stalls.listWarning(
-                        "topic " + topic,
-                        ServiceCodes.EVENT_NOT_ENCODABLE
-                                + " its change stream has dropped an event that is over 256 KiB or"
-                                + " cannot be encoded, in an entry of an earlier version of Muster. The"
-                                + " node's log names the entry"));
+        source.onDrop(topic -> stalls.listWarning(
+                "topic " + topic,
+                ServiceCodes.EVENT_NOT_ENCODABLE
+                        + " its change stream has dropped an event that is over 256 KiB or"
+                        + " cannot be encoded, in an entry of an earlier version of Muster. The"
+                        + " node's log names the entry"));
         Destination topics =
                 new TopicDestination(running().group, tables, running().space, group.name(), this::recordTypes);
         onStop.add(new BacklogRelay(running().group.node(), group, source.backlog(), topics, stalls).start());

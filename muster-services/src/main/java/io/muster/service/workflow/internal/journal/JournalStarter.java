@@ -46,16 +46,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the starts of the built-in engine, after it has checked that their shards and queues have room. */
 record JournalStarter(
-            JournalEngine engine,
-            PartClient<JournalState, JournalCommand, JournalReply> client,
-            SensitiveFields sensitive,
-            QueueClient queues) {
+        JournalEngine engine,
+        PartClient<JournalState, JournalCommand, JournalReply> client,
+        SensitiveFields sensitive,
+        QueueClient queues) {
     private static final int BATCH_STARTS_MAX = 500;
     private static final int BATCH_BYTES_MAX = 256 << 10;
 
     /** An upper bound on the bytes that the shard's envelope and the batch add to the starts in a command. */
     private static final int BATCH_OVERHEAD = 100;
-
 
     /** Starts for one shard, and their positions in the caller's list. */
     private static final class Batch {
