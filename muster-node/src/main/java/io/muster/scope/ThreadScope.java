@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A scoped value that only the thread which has bound it can read.
  *
- * <p>The subtasks of a {@code StructuredTaskScope} inherit a plain {@link ScopedValue}. Muster's values describe the work
- * of one thread, such as its transaction or its waits, so a subtask must not share them.
+ * <p>The subtasks of a {@code StructuredTaskScope} inherit a plain {@link ScopedValue}. Muster's values describe the
+ * work of one thread, such as its transaction or its waits, so a subtask must not share them.
  *
  * @param <T> the type of the value
  */

@@ -201,31 +201,33 @@ public final class Samples {
                                 ClusterTraits.NONE,
                                 Map.of(),
                                 Map.of())));
-        all.put(
-                "hello-voter",
-                hello(
-                        FrameKind.HELLO_OK,
-                        new HandshakeInfo(
-                                9,
-                                4,
-                                "h1:9993",
-                                2,
-                                none,
-                                0,
-                                true,
-                                List.of("h2:1"),
-                                3,
-                                false,
-                                0,
-                                no,
-                                first,
-                                any,
-                                0,
-                                ClusterTraits.NONE,
-                                Map.of(),
-                                Map.of())));
+        all.put("hello-voter", voterHello());
         all.putAll(hellosOfLaterVersions());
         return all;
+    }
+
+    private static byte[] voterHello() {
+        return hello(
+                FrameKind.HELLO_OK,
+                new HandshakeInfo(
+                        9,
+                        4,
+                        "h1:9993",
+                        2,
+                        HandshakeInfo.Admission.NOTHING,
+                        0,
+                        true,
+                        List.of("h2:1"),
+                        3,
+                        false,
+                        0,
+                        List.of(),
+                        List.of(),
+                        Set.of(),
+                        0,
+                        ClusterTraits.NONE,
+                        Map.of(),
+                        Map.of()));
     }
 
     private static Map<String, byte[]> hellosOfLaterVersions() {

@@ -22,9 +22,9 @@ public final class AppliedShard<P extends PartLogic<C, R>, C, R> {
         state.apply(new ShardCommand.Begin(1, 1, 0, false), LogEntry.at(0));
     }
 
-    /** Raises the shard to the newest command level. */
+    /** Raises the shard to command level 8, whose entries a replay still applies. */
     public void upgrade() {
-        upgrade(Levels.FLOOR);
+        upgrade(Levels.ONE_BUDGET);
     }
 
     /** Raises the shard to a command level. */
