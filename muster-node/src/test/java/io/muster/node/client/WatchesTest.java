@@ -134,7 +134,7 @@ class WatchesTest {
     }
 
     private static Member member(String id, Member.Role role) {
-        return new Member(id, "", role, Member.State.SYNCED, 0, -1, 0, Set.of());
+        return new Member(id, "", role, Member.State.SYNCED, 0, -1, 0, Set.of(), -1);
     }
 
     /** Evaluates the watches until a future completes, because predicates run on another thread. */
