@@ -28,14 +28,17 @@ import io.temporal.api.workflowservice.v1.DescribeWorkflowExecutionResponse;
 import io.temporal.api.workflowservice.v1.GetWorkflowExecutionHistoryRequest;
 import io.temporal.api.workflowservice.v1.GetWorkflowExecutionHistoryReverseRequest;
 import io.temporal.api.workflowservice.v1.ListWorkflowExecutionsRequest;
+import io.temporal.api.workflowservice.v1.ListWorkflowExecutionsResponse;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads executions from Temporal. It needs no worker and runs no workflow code. */
@@ -318,33 +321,48 @@ final class Executions {
         return found;
     }
 
-    /** Passes on each run that Temporal lists for a query. Its state may differ, and a later run may have its key. */
+    /** Passes on each run that Temporal lists for a query, or throws if they are too many to keep. */
     void forEachCandidate(WorkflowQuery query, Consumer<WorkflowExecutionInfo> action) {
-        var request = ListWorkflowExecutionsRequest.newBuilder()
-                .setNamespace(server.namespace())
-                .setPageSize(PAGE)
-                .setQuery(filter(query));
-        int seen = 0;
-        do {
-            var page = server.read(stub -> stub.listWorkflowExecutions(request.build()))
-                    .orElseThrow();
-            for (WorkflowExecutionInfo info : page.getExecutionsList()) {
-                ListCursors.Position name = WorkflowIds.position(info);
-                if ((query.type() == null || name.type().equals(query.type()))
-                        && name.key().startsWith(query.keyPrefix())) {
-                    action.accept(info);
-                }
-            }
-            seen += page.getExecutionsCount();
-            if (seen > LISTED_MAX) {
+        Iterator<WorkflowExecutionInfo> runs = listed(query).iterator();
+        for (int seen = 0; runs.hasNext(); seen++) {
+            if (seen == LISTED_MAX) {
                 throw new ServiceException(
                         ServiceCodes.TEMPORAL_FAILED,
                         ServiceException.Reason.INVALID,
                         "Temporal has more than " + LISTED_MAX + " matching executions: give a type with a key prefix"
                                 + " or a state, or use Temporal's own tools");
             }
-            request.setNextPageToken(page.getNextPageToken());
-        } while (!request.getNextPageToken().isEmpty());
+            action.accept(runs.next());
+        }
+    }
+
+    /**
+     * Returns the runs that Temporal lists for a query, and reads their pages as they are needed. The state of a run
+     * may differ, and a later run may have its key.
+     */
+    Stream<WorkflowExecutionInfo> listed(WorkflowQuery query) {
+        return Stream.iterate(
+                        Optional.of(page(query, ByteString.EMPTY)),
+                        Optional::isPresent,
+                        last -> last.map(ListWorkflowExecutionsResponse::getNextPageToken)
+                                .filter(token -> !token.isEmpty())
+                                .map(token -> page(query, token)))
+                .flatMap(page -> page.orElseThrow().getExecutionsList().stream())
+                .filter(info -> {
+                    ListCursors.Position name = WorkflowIds.position(info);
+                    return (query.type() == null || name.type().equals(query.type()))
+                            && name.key().startsWith(query.keyPrefix());
+                });
+    }
+
+    private ListWorkflowExecutionsResponse page(WorkflowQuery query, ByteString token) {
+        var request = ListWorkflowExecutionsRequest.newBuilder()
+                .setNamespace(server.namespace())
+                .setPageSize(PAGE)
+                .setQuery(filter(query))
+                .setNextPageToken(token)
+                .build();
+        return server.read(stub -> stub.listWorkflowExecutions(request)).orElseThrow();
     }
 
     private String filter(WorkflowQuery query) {

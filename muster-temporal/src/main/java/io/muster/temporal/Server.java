@@ -122,7 +122,7 @@ final class Server {
                     return Optional.empty();
                 }
                 lost |= code != Status.Code.RESOURCE_EXHAUSTED;
-                if (!repeatable(e) || !waitFor(BACKOFF.after(attempt), deadline)) {
+                if (!isTransient(e) || stubs.isShutdown() || !waitFor(BACKOFF.after(attempt), deadline)) {
                     throw translate(
                             code == Status.Code.DEADLINE_EXCEEDED && previous != null ? previous : e,
                             lost ? whenLost : ServiceException.Reason.UNAVAILABLE);
@@ -132,8 +132,14 @@ final class Server {
         }
     }
 
-    private boolean repeatable(StatusRuntimeException e) {
-        return TRANSIENT.contains(e.getStatus().getCode()) && tlsFailure(e).isEmpty() && !stubs.isShutdown();
+    private static boolean isTransient(StatusRuntimeException e) {
+        return TRANSIENT.contains(e.getStatus().getCode()) && tlsFailure(e).isEmpty();
+    }
+
+    /** Returns whether a request has failed because the server was busy or away, and not because it has refused. */
+    static boolean isOutage(ServiceException failure) {
+        return Stream.of(failure.getSuppressed())
+                .anyMatch(cause -> cause instanceof StatusRuntimeException status && isTransient(status));
     }
 
     private static Optional<Throwable> tlsFailure(StatusRuntimeException e) {

@@ -92,7 +92,12 @@ final class TemporalEngine implements WorkflowEngine {
 
     @Override
     public List<WorkflowMismatch> verify() {
-        return workers.verify(WorkflowQuery.ALL, true);
+        return workers.verify();
+    }
+
+    @Override
+    public Optional<String> outage() {
+        return workers.outage();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.muster.temporal;
 
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -30,19 +31,25 @@ import io.temporal.workflow.DynamicWorkflow;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs this node's workflow and activity code for Temporal, once the code is registered and the server answers. */
 final class Workers implements WorkflowRun.Listener {
+    private static final WorkflowQuery OPEN = WorkflowQuery.ALL.withState(WorkflowState.RUNNING);
     private static final Duration FIRST_LOOK = Duration.ofMillis(100);
     private static final Duration AGAIN = Duration.ofSeconds(5);
     private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(2);
+    private static final String NOT_POLLING =
+            ServiceCodes.TEMPORAL_FAILED + " the workers for Temporal have not started yet";
     private static final int WORKFLOW_TASKS_MAX = 200;
     private static final int REPORTS_KEPT = 10_000;
 
@@ -60,8 +67,9 @@ final class Workers implements WorkflowRun.Listener {
     private final ClassLoader application = Thread.currentThread().getContextClassLoader();
     private final LinkedHashSet<WorkflowParked> reported = new LinkedHashSet<>();
     private final CodeVerification verification;
-    private volatile boolean unreachable;
+    private volatile @Nullable ServiceException obstacle;
     private volatile @Nullable WorkerFactory factory;
+    private List<WorkflowMismatch> stopping = List.of();
     private boolean stopped;
     private long notBefore;
     private String warned = "";
@@ -86,9 +94,25 @@ final class Workers implements WorkflowRun.Listener {
 
     private Optional<String> failure() {
         // An outage of Temporal must not take the nodes out of service. Their workers wait instead.
-        return factory != null || (unreachable && !verification.hasFailed())
-                ? Optional.empty()
-                : verification.failure();
+        if (factory != null || (outage().isPresent() && !verification.hasFailed())) {
+            return Optional.empty();
+        }
+        ServiceException refusal = obstacle;
+        if (refusal != null && !verification.hasFailed()) {
+            return Optional.ofNullable(refusal.getMessage());
+        }
+        return verification.failure().or(() -> shouldPoll() ? Optional.of(NOT_POLLING) : Optional.empty());
+    }
+
+    /** Returns why this node has no workers, if Temporal does not answer. A refusal is no outage. */
+    Optional<String> outage() {
+        return Optional.ofNullable(obstacle).filter(Server::isOutage).map(ServiceException::getMessage);
+    }
+
+    private boolean shouldPoll() {
+        return !node.config().client()
+                && !catalog.names().isEmpty()
+                && !NodeInternals.of(node).pause().isPaused();
     }
 
     private Duration step() {
@@ -97,12 +121,13 @@ final class Workers implements WorkflowRun.Listener {
             return Driver.IDLE;
         }
         // A node that has not joined its cluster cannot know whether that is a paused copy.
-        boolean paused = NodeInternals.of(node).pause().isPaused();
         if (node.glance(node.groups().getFirst()).lastIndex() == 0
                 || catalog.held()
-                || catalog.names().isEmpty()
-                || (paused && verification.pending().isEmpty())
                 || Waits.left(node.host(), notBefore).isPositive()) {
+            return FIRST_LOOK;
+        }
+        if (!shouldPoll() && verification.pending().isEmpty()) {
+            obstacle = null;
             return FIRST_LOOK;
         }
         try {
@@ -111,16 +136,18 @@ final class Workers implements WorkflowRun.Listener {
                     .build()));
             Set<String> pending = verification.pending();
             if (!pending.isEmpty()) {
-                verification.conclude(pending, mismatches(pending));
+                stopping = mismatches(pending);
+                verification.conclude(pending, stopping);
             }
+            if (!verification.hasFailed() && shouldPoll()) {
+                poll();
+            }
+            obstacle = null;
             if (!verification.hasFailed()) {
-                if (!paused) {
-                    poll();
-                }
                 return FIRST_LOOK;
             }
         } catch (ServiceException e) {
-            unreachable = true;
+            obstacle = e;
             warn(e.getMessage());
         }
         notBefore = Waits.deadline(node.host(), AGAIN);
@@ -202,16 +229,32 @@ final class Workers implements WorkflowRun.Listener {
 
     /** Returns the first mismatch of some workflows. A parked execution must not stop the update that fixes another. */
     private List<WorkflowMismatch> mismatches(Set<String> types) {
-        return types.stream()
-                .flatMap(type -> verify(WorkflowQuery.ALL.withType(type), false).stream()
-                        .filter(verification::stops)
-                        .limit(1))
+        List<WorkflowMismatch> first = new ArrayList<>();
+        for (String type : types) {
+            ExecutionSample sample = new ExecutionSample(RandomGenerator.getDefault());
+            executions.listed(OPEN.withType(type)).forEach(sample::offer);
+            // Another sample must not hide a mismatch that is known.
+            Stream<ListCursors.Position> known = stopping.stream()
+                    .filter(found -> found.type().equals(type))
+                    .map(found -> new ListCursors.Position(type, found.key()));
+            replay(Stream.concat(known, sample.names()), false).stream()
+                    .filter(verification::stops)
+                    .findFirst()
+                    .ifPresent(first::add);
+        }
+        return first;
+    }
+
+    /** Replays all open executions, also the parked ones, and reports warnings too. */
+    List<WorkflowMismatch> verify() {
+        return replay(executions.listed(OPEN).map(WorkflowIds::position), true).stream()
+                .distinct()
+                .sorted(Comparator.comparing(WorkflowMismatch::type).thenComparing(WorkflowMismatch::key))
                 .toList();
     }
 
-    /** Replays the open executions in a worker that never polls. Only a complete check has parked ones and warnings. */
-    List<WorkflowMismatch> verify(WorkflowQuery query, boolean complete) {
-        List<WorkflowMismatch> all = new ArrayList<>();
+    /** Replays executions in a worker that never polls. Only a complete check has parked ones and warnings. */
+    private List<WorkflowMismatch> replay(Stream<ListCursors.Position> names, boolean complete) {
         AtomicReference<@Nullable String> warning = new AtomicReference<>();
         WorkerFactory dry = WorkerFactory.newInstance(server.client());
         try {
@@ -221,23 +264,24 @@ final class Workers implements WorkflowRun.Listener {
                     warning.compareAndSet(null, WorkflowMismatch.WARNING + difference);
                 }
             });
-            for (ListCursors.Position name : executions.candidates(query.withState(WorkflowState.RUNNING))) {
-                warning.set(null);
-                executions
-                        .find(name.type(), name.key())
-                        .filter(found -> !found.state().closed() && (complete || found.state() != WorkflowState.PARKED))
-                        .ifPresent(found -> difference(worker, name.type(), found)
-                                .or(() -> Optional.ofNullable(warning.get()).filter(_ -> complete))
-                                .ifPresent(text ->
-                                        all.add(new WorkflowMismatch(name.type(), name.key(), found.state(), text))));
-                if (all.size() == WorkflowEngine.MISMATCHES_MAX) {
-                    break;
-                }
-            }
+            return names.flatMap(name -> {
+                        warning.set(null);
+                        return executions
+                                .find(name.type(), name.key())
+                                .filter(found ->
+                                        !found.state().closed() && (complete || found.state() != WorkflowState.PARKED))
+                                .flatMap(found -> difference(worker, name.type(), found)
+                                        .or(() -> Optional.ofNullable(warning.get())
+                                                .filter(_ -> complete))
+                                        .map(text ->
+                                                new WorkflowMismatch(name.type(), name.key(), found.state(), text)))
+                                .stream();
+                    })
+                    .limit(WorkflowEngine.MISMATCHES_MAX)
+                    .toList();
         } finally {
             dry.shutdownNow();
         }
-        return all;
     }
 
     private Optional<String> difference(Worker worker, String name, Executions.Found found) {

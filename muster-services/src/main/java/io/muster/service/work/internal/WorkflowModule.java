@@ -7,6 +7,7 @@ import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.StartReceiver;
 import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.problems.WorkCounts;
 import io.muster.service.internal.sql.SqlSteps;
@@ -60,6 +61,7 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
     private volatile @Nullable Started started;
 
     private record Started(
+            String node,
             WorkflowEngine engine,
             StartReceiver receiver,
             WriteBacklogs backlogs,
@@ -109,6 +111,7 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
         StoredScheduleClient schedules = new StoredScheduleClient(shards, catalog, jobs, builtIn::checkRoom, stalls);
         WorkProblems problems = new WorkProblems(shards.client(JournalState.PART), builtIn.shards());
         started = new Started(
+                node.id(),
                 engine,
                 builtIn.receiver(engine.equals(builtIn) ? null : workflows.starts()),
                 new WriteBacklogs(node, stalls),
@@ -147,6 +150,10 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
     public void findProblems(Findings findings) {
         started().problems().findProblems(findings);
         started().schedules().findProblems(findings);
+        engine().outage()
+                .ifPresent(cause -> findings.addOwn(
+                        "workflow engine",
+                        () -> List.of(ProblemKind.STUCK_WORK.onNode(started().node(), "workflows", cause))));
     }
 
     /** Returns the cause of an execution's failure, as the list of problems has it. */

@@ -194,6 +194,11 @@ public interface WorkflowEngine {
     /** Replays the open executions without effects, and returns those that do not match or draw a warning. */
     List<WorkflowMismatch> verify();
 
+    /** Returns why this node is ready although it runs no workflows, or empty. */
+    default Optional<String> outage() {
+        return Optional.empty();
+    }
+
     /** Replays the open executions that this node's replicas hold, without effects and without a leader. */
     default void replayLocally(OpenWork.Listener listener) {}
 

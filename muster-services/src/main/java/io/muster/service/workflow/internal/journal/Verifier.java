@@ -49,6 +49,16 @@ public final class Verifier {
     private volatile CompletableFuture<Boolean> nextVerdict = new CompletableFuture<>();
     private long notBefore;
 
+    /** What a replay checks. Each includes those before it. */
+    private enum Depth {
+        /** The code repeats the recorded steps. */
+        JOURNAL,
+        /** The code does not fail before its next step. */
+        NEXT_STEP,
+        /** The code reads the stored data whole. */
+        STORED_DATA
+    }
+
     Verifier(JournalEngine engine, PartClient<JournalState, ?, ?> client) {
         MusterNode node = client.node();
         this.client = client;
@@ -92,6 +102,7 @@ public final class Verifier {
         replayAll(
                 List.of(WorkflowState.RUNNING, WorkflowState.WAITING),
                 type -> pending.contains(type) && !stopping.containsKey(type),
+                Depth.JOURNAL,
                 (found, copy) -> {
                     if (verification.stops(found) && !ranThisCode(found.type(), copy)) {
                         stopping.put(found.type(), found);
@@ -117,7 +128,10 @@ public final class Verifier {
         List<WorkflowMismatch> all = new ArrayList<>();
         List<WorkflowMismatch> warnings = new ArrayList<>();
         replayAll(
-                List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED), _ -> true, (found, _) -> {
+                List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED),
+                _ -> true,
+                Depth.NEXT_STEP,
+                (found, _) -> {
                     List<WorkflowMismatch> list = found.warning() ? warnings : all;
                     if (list.size() < WorkflowEngine.MISMATCHES_MAX) {
                         list.add(found);
@@ -131,6 +145,7 @@ public final class Verifier {
     private void replayAll(
             List<WorkflowState> states,
             Predicate<String> types,
+            Depth depth,
             BiConsumer<WorkflowMismatch, JournalTables.Copy> report) {
         for (ShardId shard : engine.shards()) {
             // One read for all states, so that an execution that changes its state is not missed.
@@ -139,7 +154,7 @@ public final class Verifier {
             for (RunKey key : Objects.requireNonNull(open).keys()) {
                 JournalTables.Copy copy =
                         types.test(key.type()) ? client.read(shard, Consistency.LOCAL, JournalQueries.COPY, key) : null;
-                String difference = copy == null || copy.execution().state().closed() ? null : replay(key, copy, false);
+                String difference = copy == null || copy.execution().state().closed() ? null : replay(key, copy, depth);
                 if (copy != null && difference != null) {
                     report.accept(
                             new WorkflowMismatch(
@@ -184,10 +199,10 @@ public final class Verifier {
         int version = copy.execution().origin().spec().version();
         return type != null && type.options().version() < version
                 ? "the history has version " + version + ", and the code is older"
-                : replay(key, copy, true);
+                : replay(key, copy, Depth.STORED_DATA);
     }
 
-    private @Nullable String replay(RunKey key, JournalTables.Copy copy, boolean strict) {
+    private @Nullable String replay(RunKey key, JournalTables.Copy copy, Depth depth) {
         WorkflowType type = engine.catalog().workflow(key.type());
         if (type == null) {
             return "this node has no workflow named '" + key.type() + "'";
@@ -199,9 +214,9 @@ public final class Verifier {
         try {
             DrySteps steps = new DrySteps(type, key, copy);
             if (steps.replay(host) instanceof Ending.Parked parked) {
-                return parked.reason();
+                return depth == Depth.JOURNAL && steps.isPastJournal() ? null : parked.reason();
             }
-            if (strict && steps.unreadablePart() != null) {
+            if (depth == Depth.STORED_DATA && steps.unreadablePart() != null) {
                 return "the code cannot read its stored data whole (" + steps.unreadablePart()
                         + "). Keep the type as it was, or name a removed field in @Dropped";
             }

@@ -11,6 +11,7 @@ import io.muster.ServiceException;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.internal.problems.ProblemMonitor;
+import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.Task;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowHandle;
@@ -193,6 +194,24 @@ class JournalEngineTest extends WorkflowEngineContract {
         restartAll();
         assertEquals("done", handle("new").join(LIMIT));
         assertEquals(List.of("a", "b", "a"), effects);
+    }
+
+    @Test
+    void codeThatFailsBeyondItsJournalKeepsNoNodeUnready() throws Exception {
+        scripts.put("k", (_, _) -> {
+            throw new IllegalStateException("a bad input");
+        });
+        workflows = open();
+        workflows.start(Scripted.class, "k", "k", StartOptions.DEFAULT.withDelay(Duration.ofMinutes(1)));
+        version = 2;
+        restartAll();
+        cluster.sim()
+                .ids()
+                .forEach(id -> assertEquals(
+                        Optional.empty(), cluster.on(id).workflows().unready()));
+        assertTrue(workflows.verify().getFirst().difference().contains("a bad input"));
+        pass(Duration.ofMinutes(1));
+        assertEquals(WorkflowState.PARKED, handle("k").describe().state());
     }
 
     private static String saga(WorkflowContext wf, Work work) throws Exception {

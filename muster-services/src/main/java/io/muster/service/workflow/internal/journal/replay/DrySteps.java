@@ -39,6 +39,16 @@ public final class DrySteps extends ReplaySteps {
         return unreadablePart;
     }
 
+    /**
+     * Returns whether the code has repeated all recorded steps, and none of them is open. What it does from there says
+     * nothing about a change of the code, because no code has come further.
+     */
+    public boolean isPastJournal() {
+        return !mismatched()
+                && calls() >= length()
+                && journal.slots().values().stream().allMatch(Slot::done);
+    }
+
     @Override
     protected Execution execution() {
         return journal.execution();
