@@ -94,6 +94,7 @@ class ReleasedProgramsIT {
             "ClusterIT#aStoppedFollowerHarmsNobodyAndAStoppedLeaderLosesNothing",
             "ClusterIT#killedLeadersAndAKilledClusterLoseNothingAndDoubleNothing",
             "ClusterIT#withTwoOfThreeDownNothingIsPromised",
+            "FullHeapIT",
             "LocksAndSchedulesIT",
             "LongRunIT",
             "OperationsIT",
