@@ -129,4 +129,22 @@ class BoundHandlesTest extends WorkFixture {
         first.cancel();
         assertEquals(WorkflowState.CANCELLED, merged.await(LIMIT).state());
     }
+
+    @Test
+    void aRefreshHasAnOutcomeHoweverOftenItIsReplaced() throws Exception {
+        start(8);
+        WorkflowHandle<Void> first = job().enqueue("k", 0, AGAIN);
+        for (int later = 0; later < 3; later++) {
+            run(1);
+            job().enqueue("k", 0, AGAIN);
+        }
+        run(1);
+        first.join(Duration.ZERO);
+
+        WorkflowHandle<Void> delayed = job().enqueue("k", 0, AGAIN.withDelay(Duration.ofDays(1)));
+        first.join(Duration.ofSeconds(1));
+        assertEquals(WorkflowState.COMPLETED, first.describe().state());
+        assertGone(first::cancel);
+        assertEquals(WorkflowState.WAITING, delayed.describe().state());
+    }
 }

@@ -87,11 +87,49 @@ class ExecutionClient implements WorkflowExecution {
     }
 
     final Optional<WorkflowEngine.Snapshot> snapshot() {
-        Optional<WorkflowEngine.Snapshot> found = firstRunId() == null ? engine().find(type, key) : stored().find();
+        Optional<WorkflowEngine.Snapshot> found = firstRunId() == null ? engine().find(type, key) : findOwn();
         if (found.isPresent() && !found.get().info().state().closed()) {
             catalog.contexts().gate().onPoll(type, key);
         }
         return found;
+    }
+
+    private Optional<WorkflowEngine.Snapshot> findOwn() {
+        try {
+            return stored().find();
+        } catch (ServiceException gone) {
+            StoredExecution successor = successor(engine(), gone);
+            return successor.lastEnded().or(successor::find);
+        }
+    }
+
+    final WorkflowEngine.Snapshot awaitIn(WorkflowEngine target, Duration limit) throws InterruptedException {
+        long deadline = Waits.deadline(catalog.monitor().host(), limit);
+        try {
+            return in(target).await(limit);
+        } catch (ServiceException gone) {
+            StoredExecution successor = successor(target, gone);
+            Optional<WorkflowEngine.Snapshot> ended = successor.lastEnded();
+            return ended.isPresent()
+                    ? ended.get()
+                    : successor.await(Waits.left(catalog.monitor().host(), deadline));
+        }
+    }
+
+    /**
+     * Returns the calls on whatever has replaced a refresh, or throws the failure of a read. A refresh asks for any run
+     * that begins after it, so a later run stands for one whose outcome the shard no longer has.
+     */
+    private StoredExecution successor(WorkflowEngine target, ServiceException failure) {
+        if (!isRefresh() || !failure.code().equals(ServiceCodes.NO_SUCH_EXECUTION)) {
+            throw failure;
+        }
+        return target.execution(type, key);
+    }
+
+    /** Returns whether this handle comes from an enqueue with {@code IfClosed.REPLACE}. */
+    boolean isRefresh() {
+        return false;
     }
 
     @Override
@@ -108,7 +146,7 @@ class ExecutionClient implements WorkflowExecution {
     public WorkflowInfo await(Duration limit) throws InterruptedException {
         WorkflowEngine target = engine();
         return startWait()
-                .run(limit, left -> in(target).await(left), StartWait::notYet)
+                .run(limit, left -> awaitIn(target, left), StartWait::notYet)
                 .info();
     }
 
@@ -352,8 +390,20 @@ class ExecutionClient implements WorkflowExecution {
         private final WorkflowType workflow;
         private final WorkflowEngine.@Nullable Launched launched;
 
+        private final boolean refresh;
+
         Handle(WorkflowClient client, WorkflowType workflow, String key, WorkflowEngine.@Nullable Launched launched) {
+            this(client, workflow, key, launched, false);
+        }
+
+        Handle(
+                WorkflowClient client,
+                WorkflowType workflow,
+                String key,
+                WorkflowEngine.@Nullable Launched launched,
+                boolean refresh) {
             super(client, workflow.name(), key);
+            this.refresh = refresh;
             this.workflow = workflow;
             this.launched = launched;
         }
@@ -371,6 +421,11 @@ class ExecutionClient implements WorkflowExecution {
 
         WorkflowEngine.Snapshot awaitCreated(Duration limit) throws InterruptedException {
             return engine().awaitCreated(type(), key(), Objects.requireNonNull(launched), limit);
+        }
+
+        @Override
+        boolean isRefresh() {
+            return refresh;
         }
 
         @Override
@@ -392,7 +447,7 @@ class ExecutionClient implements WorkflowExecution {
         @Override
         public O join(Duration limit) throws InterruptedException, TimeoutException {
             WorkflowEngine target = engine();
-            return joined(startWait().run(limit, left -> in(target).await(left), TimeoutException::new), limit);
+            return joined(startWait().run(limit, left -> awaitIn(target, left), TimeoutException::new), limit);
         }
 
         O joined(WorkflowEngine.Snapshot found, Duration limit) throws TimeoutException {

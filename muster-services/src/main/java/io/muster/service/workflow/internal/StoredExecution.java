@@ -25,6 +25,11 @@ public interface StoredExecution {
     /** Returns the execution, or empty if there is none. The read is linearizable. */
     Optional<WorkflowEngine.Snapshot> find();
 
+    /** Returns the last execution with the key that has ended, if the engine still has it. */
+    default Optional<WorkflowEngine.Snapshot> lastEnded() {
+        return find().filter(found -> found.info().state().closed());
+    }
+
     /** Returns how the execution was started, or empty if the engine no longer has its input. */
     Optional<WorkflowEngine.Started> started();
 

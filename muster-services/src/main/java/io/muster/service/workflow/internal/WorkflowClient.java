@@ -102,7 +102,11 @@ public final class WorkflowClient implements Workflows {
             // A repetition must reach the same shard.
             String name = key != null ? key : once == null ? starts.newKey() : hashed(once);
             return new Handle<O>(
-                    this, type, name, starts.start(type, name, key == null, input, options, scoped(once, type, name)));
+                    this,
+                    type,
+                    name,
+                    starts.start(type, name, key == null, input, options, scoped(once, type, name)),
+                    type.job() && options.ifClosed() == StartOptions.IfClosed.REPLACE);
         });
     }
 

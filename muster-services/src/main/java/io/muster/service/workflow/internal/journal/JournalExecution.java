@@ -75,12 +75,16 @@ record JournalExecution(
         if (found.isEmpty() || found.get().belongsTo(firstRunId)) {
             return found;
         }
-        // The shard keeps the outcome of a job until the one that has replaced it ends.
+        return Optional.of(lastEnded()
+                .filter(replaced -> replaced.belongsTo(firstRunId))
+                .orElseThrow(() -> Refusals.replaced(key.type(), key.key())));
+    }
+
+    /** The shard keeps the outcome of a job until the one that has replaced it ends. */
+    @Override
+    public Optional<WorkflowEngine.Snapshot> lastEnded() {
         var any = new JournalQueries.OutcomeOf(key, 0);
-        return Optional.of(
-                Optional.ofNullable(client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.OUTCOME, any))
-                        .filter(replaced -> replaced.belongsTo(firstRunId))
-                        .orElseThrow(() -> Refusals.replaced(key.type(), key.key())));
+        return Optional.ofNullable(client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.OUTCOME, any));
     }
 
     /** Throws if an unrelated start has the key. Work never gets its key back, so this covers all earlier reads. */
