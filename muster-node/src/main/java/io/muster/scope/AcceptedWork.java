@@ -19,6 +19,12 @@ public final class AcceptedWork {
         return TOPIC.where(Optional.ofNullable(topic)).call(work);
     }
 
+    /** Runs a part of the work that frees no space, and is therefore refused like new work. */
+    public static <T extends @Nullable Object, X extends Throwable> T without(ScopedValue.CallableOp<T, X> part)
+            throws X {
+        return TOPIC.without().call(part);
+    }
+
     /** Returns whether this thread is marked. */
     public static boolean isRunning() {
         return TOPIC.current() != null;

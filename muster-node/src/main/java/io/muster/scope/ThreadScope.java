@@ -13,11 +13,16 @@ import org.jspecify.annotations.Nullable;
 public final class ThreadScope<T> {
     private final ScopedValue<Binding<T>> bindings = ScopedValue.newInstance();
 
-    private record Binding<T>(Thread thread, T value) {}
+    private record Binding<T>(Thread thread, @Nullable T value) {}
 
     /** Returns a carrier that binds a value for the calling thread, which must also run it. */
     public ScopedValue.Carrier where(T value) {
         return ScopedValue.where(bindings, new Binding<>(Thread.currentThread(), value));
+    }
+
+    /** Returns a carrier that hides the value of the calling thread. */
+    public ScopedValue.Carrier without() {
+        return ScopedValue.where(bindings, new Binding<T>(Thread.currentThread(), null));
     }
 
     /** Returns the value that the calling thread has bound, or null. */

@@ -20,6 +20,12 @@ public abstract class WriteWait {
         return CURRENT.where(this).call(work);
     }
 
+    /** Runs a part of the work whose writes fail when they are refused. */
+    public static <T extends @Nullable Object, X extends Throwable> T without(ScopedValue.CallableOp<T, X> part)
+            throws X {
+        return CURRENT.without().call(part);
+    }
+
     /** Records that a write begins. Calls may nest, and each needs one {@link #end}. */
     public abstract void begin();
 

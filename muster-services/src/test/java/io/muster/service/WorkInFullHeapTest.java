@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.heap.HeapBudget;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that was accepted earlier becomes due when the heap is nearly exhausted. */
 @Tag("slow")
@@ -74,6 +77,10 @@ class WorkInFullHeapTest {
             switch (where) {
                 case "map" ->
                     on.collections().map("m", Integer.class, String.class).put(1, LARGE);
+                case "cache" ->
+                    on.collections().map("m", Integer.class, String.class).get(2, _ -> LARGE, ofSeconds(500));
+                case "compute" ->
+                    on.collections().map("m", Integer.class, String.class).computeIfAbsent(2, _ -> LARGE);
                 case "topic" -> topic(on, "full").publish(LARGE);
                 case "key" -> KeyedFixture.keyed("k", () -> topic(on, "full").publish(LARGE));
                 case "job" -> on.jobs().enqueue(Work::rest, LARGE);
@@ -201,6 +208,25 @@ class WorkInFullHeapTest {
         jobs.forEach(job -> assertEquals(WorkflowState.COMPLETED, job.describe().state()));
         assertEquals(2, (topic(node(), "full").status().bytes() - published) / LARGE.length());
         assertEquals(2, done.stream().filter(LARGE::equals).count());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {84, 97})
+    void aCacheNeitherWaitsNorTakesTheReserve(int percent) {
+        node().jobs().of(Work::store).enqueue("cache", "cache", LATER);
+        node().jobs().of(Work::store).enqueue("compute", "compute", LATER.withDelay(ofSeconds(60)));
+        reach(percent);
+        run(15);
+        assertEquals(List.of("cache"), done);
+        assertNull(node().collections().map("m", Integer.class, String.class).get(2));
+
+        run(10);
+        assertEquals(percent < 95, done.contains("compute"));
+        assertEquals(
+                LARGE,
+                node().collections().map("m", Integer.class, String.class).get(2, _ -> LARGE, ofSeconds(1)));
+        reach(70);
+        assertEquals(List.of("cache", "compute"), done);
     }
 
     @Test

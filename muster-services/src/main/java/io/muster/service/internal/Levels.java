@@ -99,6 +99,9 @@ public final class Levels {
     /** Shards: a step keeps the time of its failed attempt while it waits for the next. */
     public static final int FAILURE_TIMES = 9;
 
+    /** Collections: removals by value, which invalidate the loads of a cache, but not {@code computeIfAbsent}. */
+    public static final int SWEEPS = 10;
+
     /** The newest level of every kind of group in the previous release. */
     public static final int RELEASED = 9;
 

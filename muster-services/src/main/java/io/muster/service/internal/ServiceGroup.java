@@ -190,12 +190,14 @@ public final class ServiceGroup<C, R> {
      * that level.
      */
     public void reachNewest(C command) {
-        if (state.hasNewer()
-                && state.isAtFloor()
-                && leadingTerm() > 0
-                && NodeInternals.of(node).isUpgraded()) {
+        if (state.hasNewer() && state.isAtFloor() && leadingTerm() > 0 && supportsNewest()) {
             var _ = group.call(state.encodeAtNewest(command), defaults.withForward(false));
         }
+    }
+
+    /** Returns whether this member knows that all members support the newest level. */
+    public boolean supportsNewest() {
+        return !state.hasNewer() || NodeInternals.of(node).isUpgraded();
     }
 
     /** Like {@link #reachFloor}, without waiting. Concurrent callers share one entry. */

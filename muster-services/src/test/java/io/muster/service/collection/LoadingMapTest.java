@@ -86,6 +86,8 @@ class LoadingMapTest extends ClientFixture {
                 key -> map("n3").keySet().retainAll(List.of()),
                 key -> map(CLIENT).keySet().removeIf(key::equals),
                 key -> map("n3").entrySet().removeIf(entry -> entry.getKey().equals(key)),
+                key -> map("n3").values().removeIf("other"::equals),
+                key -> map(CLIENT).values().removeIf("other"::equals),
                 key -> map("n3").compute(key, (same, value) -> null),
                 key -> map("n3").clear(),
                 key -> on("n3").collections().delete("quotes"));
@@ -111,6 +113,22 @@ class LoadingMapTest extends ClientFixture {
         run(2);
         assertEquals(List.of("a1", "a2", "a2"), List.of(before.resultNow(), after.resultNow(), later.resultNow()));
         assertEquals("a2", map("n3").get("a"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n2", CLIENT})
+    void aRemovalByValueRepeatsComputeIfAbsentOnlyForItsKeys(String node) {
+        ReplicatedMap<String, String> bounded = map(node).bounded(10);
+        CompletableFuture<String> spared = fork(node, () -> bounded.computeIfAbsent("a", slow(node, 5)));
+        run(1);
+        CompletableFuture<String> removed = fork(node, () -> map(node).computeIfAbsent("b", slow(node, 5)));
+        run(1);
+        map("n3").put("b", "stale");
+        map(node).values().removeIf("stale"::equals);
+        CompletableFuture<String> later = fork(node, () -> map(node).computeIfAbsent("a", slow(node, 5)));
+        run(10);
+        assertEquals(List.of("a1", "a1", "b3"), List.of(spared.resultNow(), later.resultNow(), removed.resultNow()));
+        assertEquals(List.of("a", "b", "b"), loads);
     }
 
     @Test

@@ -34,6 +34,10 @@ sealed interface DataCommand {
     @Added(level = Levels.CACHES)
     record InvalidateLoads(String name) implements DataCommand {}
 
+    /** Like {@link InvalidateLoads}, for a removal by value. It does not affect a {@link Compute}. */
+    @Added(level = Levels.SWEEPS)
+    record Sweep(String name) implements DataCommand {}
+
     /** A command for one collection, which is refused unless it comes with the claims that the name requires. */
     sealed interface Named extends DataCommand {
         String name();
@@ -75,6 +79,20 @@ sealed interface DataCommand {
     /** Puts a loaded value, unless the key is present or was removed after the version {@code since}. */
     @Added(level = Levels.CACHES)
     record Load(String name, String type, Bytes key, Bytes value, long ttlMillis, long since) implements MapWrite {}
+
+    /** Like a {@link Load}, but also after a {@link Sweep}. */
+    @Added(level = Levels.SWEEPS)
+    record Compute(Load load) implements MapWrite {
+        @Override
+        public String name() {
+            return load.name();
+        }
+
+        @Override
+        public String type() {
+            return load.type();
+        }
+    }
 
     /** Adds to the number of a key. Only a new entry gets the time to live. */
     @Added(level = Levels.CACHES)

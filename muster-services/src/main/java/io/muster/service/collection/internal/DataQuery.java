@@ -98,12 +98,24 @@ sealed interface DataQuery {
     record Find(Bytes only) implements DataQuery {
         @Override
         public Found run(DataTable table, String name, Set<Bytes> expired) {
-            Found found = one(table, name, expired.contains(only) ? null : only, 0);
-            Removals removals = table.removals();
-            return found.entries().isEmpty()
-                    ? new Found(removals.latest(), List.of(), removals.last(name, only))
-                    : found;
+            return find(table, name, only, expired, true);
         }
+    }
+
+    /** Like {@link Find}, but a sweep counts as no removal. Since command level 10. */
+    record FindToCompute(Bytes only) implements DataQuery {
+        @Override
+        public Found run(DataTable table, String name, Set<Bytes> expired) {
+            return find(table, name, only, expired, false);
+        }
+    }
+
+    private static Found find(DataTable table, String name, Bytes key, Set<Bytes> expired, boolean sweeps) {
+        Found found = one(table, name, expired.contains(key) ? null : key, 0);
+        Removals removals = table.removals();
+        return found.entries().isEmpty()
+                ? new Found(removals.latest(), List.of(), removals.last(name, key, sweeps))
+                : found;
     }
 
     /** Selects a page of the entries that follow a key, or the first page. */

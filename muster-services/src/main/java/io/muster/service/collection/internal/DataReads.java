@@ -6,6 +6,7 @@ import io.muster.ReadTimeoutException;
 import io.muster.read.StaleReadException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceQuery;
@@ -33,6 +34,8 @@ final class DataReads {
     private final ServiceQuery<Read, Answer> reads;
     private final ServiceQuery<Await, Long> waits;
     private final ServiceQuery<Boolean, Long> version;
+    private final ServiceQuery<Boolean, Boolean> sweeps;
+    private volatile boolean clientHasSweeps;
 
     /** What a read does about the entries whose deadline has passed by the clock of the replica's node. */
     enum Expiry {
@@ -72,6 +75,7 @@ final class DataReads {
         this.reads = ServiceQuery.declare(group, "read", Read.class, Answer.class, this::answer);
         this.waits = ServiceQuery.declare(
                 group, "await", Await.class, Long.class, this::met, await -> wakeup -> watch(await.name(), wakeup));
+        this.sweeps = ServiceQuery.declare(group, "sweeps", Boolean.class, Boolean.class, _ -> group.supportsNewest());
         this.version = ServiceQuery.declare(
                 group,
                 "version",
@@ -86,6 +90,19 @@ final class DataReads {
 
     SharedLoads loads() {
         return loads;
+    }
+
+    /** Returns whether all members are known to have {@link Levels#SWEEPS}. */
+    boolean hasSweeps() {
+        if (!group.onClient()) {
+            return group.supportsNewest();
+        }
+        try {
+            clientHasSweeps = clientHasSweeps || sweeps.peek(true).orElse(false);
+        } catch (MusterException leaderIsOlder) {
+            return false;
+        }
+        return clientHasSweeps;
     }
 
     /** Runs a read. A client's read is always linearizable, so that it sees no older state after a change of leader. */

@@ -46,7 +46,7 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
 
     @Override
     public int level() {
-        return Levels.CACHES;
+        return Levels.SWEEPS;
     }
 
     @Override
@@ -109,12 +109,17 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             case DataCommand.PutAll all -> putAll(all, context);
             case DataCommand.PutBack back -> putBack(back, context);
             case DataCommand.Add add -> add(add, context);
-            case DataCommand.Load load -> load(load, context);
+            case DataCommand.Load load -> load(load, true, context);
+            case DataCommand.Compute compute -> load(compute.load(), false, context);
             case DataCommand.Increment increment -> increment(increment, context);
             case DataCommand.Clear clear -> clear(clear.name(), context);
             case DataCommand.Delete delete -> clear(delete.name(), context);
             case DataCommand.InvalidateLoads loads -> {
                 table.removals().addAll(loads.name(), table.versionOf(context.index()));
+                yield DONE;
+            }
+            case DataCommand.Sweep sweep -> {
+                table.removals().addSweep(sweep.name(), table.versionOf(context.index()));
                 yield DONE;
             }
             case DataCommand.RecordRemovals _ -> {
@@ -185,9 +190,9 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
         return table.removeAll(name, table.keys(name), context);
     }
 
-    private DataReply load(DataCommand.Load load, ApplyContext context) {
+    private DataReply load(DataCommand.Load load, boolean sweeps, ApplyContext context) {
         DataTable.Row row = table.find(load.name(), load.key());
-        if (row != null || table.removals().last(load.name(), load.key()) > load.since()) {
+        if (row != null || table.removals().last(load.name(), load.key(), sweeps) > load.since()) {
             return new DataReply.Unchanged(row == null ? null : row.value());
         }
         table.put(load, load.key(), load.value(), load.ttlMillis(), context);

@@ -4,9 +4,12 @@ import io.muster.CommandRejectedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
+import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.options.OptionScope;
+import io.muster.scope.AcceptedWork;
+import io.muster.scope.WriteWait;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.WriteOutcomes;
 import java.util.function.Supplier;
@@ -39,6 +42,10 @@ record Loader<V>(Slots<V> slots, Bytes key, Supplier<@Nullable V> source, long t
     V stored() {
         for (int i = 0; i < LOADS_MAX; i++) {
             SharedLoads.Result result = findOrLoad(true);
+            if (result.refusal() instanceof OverloadedException && result.value() != null) {
+                // The shared store has not waited. This one may, as every write of this thread.
+                result = store(result.value(), result.since(), true);
+            }
             if (result.refusal() != null) {
                 throw result.refusal();
             }
@@ -65,27 +72,31 @@ record Loader<V>(Slots<V> slots, Bytes key, Supplier<@Nullable V> source, long t
         if (found.value() == null) {
             access.checkWritable();
             if (found.number() == 0) {
-                found = recordRemovals(mustStore);
-            } else if (access.level() != Consistency.LINEARIZABLE) {
-                found = findLatest();
+                recordRemovals(mustStore);
+            }
+            boolean swept = mustStore && earlier != null && found.removed() > earlier.since();
+            if (found.number() == 0 || swept || access.level() != Consistency.LINEARIZABLE) {
+                found = access.at(Consistency.LINEARIZABLE)
+                        .read(
+                                swept && access.reads().hasSweeps()
+                                        ? new DataQuery.FindToCompute(key)
+                                        : new DataQuery.Find(key));
             }
         }
         if (found.value() != null) {
-            return new SharedLoads.Result(found.value(), true, null);
+            return new SharedLoads.Result(found.value(), 0, true, null);
         }
         long since = found.number();
         // While removals are not recorded, a running load may be older than one of them.
-        return since == 0 ? load(0, mustStore) : loads().share(id, earlier, found, () -> load(since, true));
+        return since == 0 ? load(0, mustStore) : loads().share(id, earlier, found, () -> load(since, mustStore));
     }
 
-    private DataQuery.Found findLatest() {
-        return slots.access().at(Consistency.LINEARIZABLE).read(new DataQuery.Find(key));
-    }
-
-    /** Makes the group record removals if it can, and reads the entry again. */
-    private DataQuery.Found recordRemovals(boolean mustStore) {
+    /** Makes the group record removals if it can. */
+    private void recordRemovals(boolean mustStore) {
         try {
-            var _ = aside(() -> slots.access().group().call(new DataCommand.RecordRemovals()));
+            Supplier<DataReply> write =
+                    () -> aside(() -> slots.access().group().call(new DataCommand.RecordRemovals()));
+            var _ = mustStore ? write.get() : optionally(write);
         } catch (MusterException refused) {
             // A leader of the previous release refuses this until it has heard every member. Meanwhile,
             // computeIfAbsent stores without the check, and a cache stores nothing.
@@ -93,13 +104,12 @@ record Loader<V>(Slots<V> slots, Bytes key, Supplier<@Nullable V> source, long t
                 throw refused;
             }
         }
-        return findLatest();
     }
 
-    private SharedLoads.Result load(long since, boolean stores) {
+    private SharedLoads.Result load(long since, boolean mustStore) {
         V value = source.get();
         if (value == null) {
-            return new SharedLoads.Result(null, false, null);
+            return new SharedLoads.Result(null, since, false, null);
         }
         Bytes bytes;
         try {
@@ -108,32 +118,69 @@ record Loader<V>(Slots<V> slots, Bytes key, Supplier<@Nullable V> source, long t
             if (e.reason() != CommandRejectedException.Reason.TOO_LARGE) {
                 throw e;
             }
-            return new SharedLoads.Result(Bytes.of(slots.values().codec().encodeStored(value)), false, e);
+            return new SharedLoads.Result(Bytes.of(slots.values().codec().encodeStored(value)), since, false, e);
         }
+        return since == 0 && !mustStore
+                ? new SharedLoads.Result(bytes, since, false, null)
+                : optionally(() -> store(bytes, since, mustStore));
+    }
+
+    private SharedLoads.Result store(Bytes value, long since, boolean computed) {
         try {
-            DataReply reply = stores ? aside(() -> store(bytes, since)) : new DataReply.Unchanged(null);
-            Bytes present = reply instanceof DataReply.Unchanged other ? other.value() : bytes;
-            return new SharedLoads.Result(present == null ? bytes : present, present != null, null);
+            DataReply reply = aside(() -> write(value, since, computed));
+            Bytes present = reply instanceof DataReply.Unchanged other ? other.value() : value;
+            return new SharedLoads.Result(present == null ? value : present, since, present != null, null);
         } catch (MusterException e) {
-            return new SharedLoads.Result(bytes, false, e);
+            return new SharedLoads.Result(value, since, false, e);
         }
     }
 
-    private DataReply store(Bytes value, long since) {
+    private DataReply write(Bytes value, long since, boolean computed) {
         DataAccess access = slots.access();
         if (since == 0) {
             return access.update(key, DataCommand.Condition.ABSENT, Bytes.EMPTY, value, ttlMillis);
         }
         access.admit(key, value);
-        return access.write(new DataCommand.Load(access.name(), access.type(), key, value, ttlMillis, since));
+        var load = new DataCommand.Load(access.name(), access.type(), key, value, ttlMillis, since);
+        return computed
+                ? withSweeps(access, () -> access.write(new DataCommand.Compute(load)), () -> access.write(load))
+                : access.write(load);
     }
 
     /** Invalidates the running loads of a map. A removal that scans the entries would not find them. */
     static void invalidateAll(DataAccess access) {
+        invalidate(access, () -> access.group().call(new DataCommand.InvalidateLoads(access.name())));
+    }
+
+    /** Like {@link #invalidateAll}, but spares {@code computeIfAbsent}, whose value no removal by value has seen. */
+    static void sweep(DataAccess access) {
+        invalidate(
+                access,
+                () -> withSweeps(
+                        access,
+                        () -> access.group().call(new DataCommand.Sweep(access.name())),
+                        () -> access.group().call(new DataCommand.InvalidateLoads(access.name()))));
+    }
+
+    private static void invalidate(DataAccess access, Supplier<DataReply> write) {
         if (areRecorded(access)) {
             access.checkWritable();
-            var _ = aside(() -> access.group().call(new DataCommand.InvalidateLoads(access.name())));
+            var _ = aside(write);
         }
+    }
+
+    /** Writes a command of level 10 if all members have that level, and otherwise its stricter predecessor. */
+    private static DataReply withSweeps(DataAccess access, Supplier<DataReply> write, Supplier<DataReply> without) {
+        try {
+            return access.reads().hasSweeps() ? write.get() : without.get();
+        } catch (NotReadyException leaderHasNotHeardAll) {
+            return without.get();
+        }
+    }
+
+    /** Runs a write that nothing depends on. It does not wait for room, and leaves the reserve to accepted work. */
+    private static <T> T optionally(Supplier<T> write) {
+        return AcceptedWork.without(() -> WriteWait.without(write::get));
     }
 
     /** Returns whether the group records removals, which it does from its first load on. */

@@ -235,11 +235,9 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
     }
 
     /** Removes at most {@code max} entries that pass a test. An entry that has changed since its test stays. */
-    private boolean removeMatching(Predicate<DataReply.Item> test, long max) {
+    private boolean removeMatching(Predicate<DataReply.Item> test, long max, Runnable invalidation) {
         access.refuseKey("a removal by value");
-        if (max > 1) {
-            Loader.invalidateAll(access);
-        }
+        invalidation.run();
         long removed = 0;
         for (Iterator<DataReply.Item> all = iterator(item -> item); removed < max && all.hasNext(); ) {
             DataReply.Item item = all.next();
@@ -320,13 +318,16 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
                     return false;
                 }
                 Predicate<Bytes> matches = slots.values().matcher(value);
-                return removeMatching(item -> matches.test(item.value()), 1);
+                return removeMatching(item -> matches.test(item.value()), 1, () -> {});
             }
 
             @Override
             public boolean removeIf(Predicate<? super V> filter) {
                 given(filter);
-                return removeMatching(item -> filter.test(slots.values().decode(item.value())), Long.MAX_VALUE);
+                return removeMatching(
+                        item -> filter.test(slots.values().decode(item.value())),
+                        Long.MAX_VALUE,
+                        () -> Loader.sweep(access));
             }
 
             @Override
@@ -352,7 +353,8 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
             @Override
             public boolean removeIf(Predicate<? super Entry<K, V>> filter) {
                 given(filter);
-                return removeMatching(item -> filter.test(entry(item)), Long.MAX_VALUE);
+                return removeMatching(
+                        item -> filter.test(entry(item)), Long.MAX_VALUE, () -> Loader.invalidateAll(access));
             }
 
             @Override

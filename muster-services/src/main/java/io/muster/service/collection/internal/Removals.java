@@ -20,7 +20,7 @@ import java.util.TreeSet;
 final class Removals {
     static final int KEYS_MAX = 10_000;
 
-    /** The collections share this many rows, by the hash of their names. */
+    /** The collections share this many rows, by the hash of their names. Their sweeps have as many. */
     private static final int SLOTS = 4096;
 
     private final Table<Long, Removal> ofKeys;
@@ -71,16 +71,26 @@ final class Removals {
     }
 
     void addAll(String name, long version) {
+        addToSlot(slot(name), version);
+    }
+
+    /** Records a removal by value, which may concern any key. */
+    void addSweep(String name, long version) {
+        addToSlot(SLOTS + slot(name), version);
+    }
+
+    private void addToSlot(int slot, long version) {
         if (latest.value() != 0) {
             latest.set(version);
-            ofCollections.put(slot(name), version);
+            ofCollections.put(slot, version);
         }
     }
 
-    /** Returns the version of the last removal of a key, or 0. */
-    long last(String name, Bytes key) {
+    /** Returns the version of the last removal of a key, or 0. {@code sweeps} tells whether a sweep counts. */
+    long last(String name, Bytes key, boolean sweeps) {
         Removal own = ofKeys.size() == 0 ? null : ofKeys.find(hash(name, key));
-        return Math.max(own == null ? 0 : own.version(), ofSlot(slot(name)));
+        long removed = Math.max(own == null ? 0 : own.version(), ofSlot(slot(name)));
+        return sweeps ? Math.max(removed, ofSlot(SLOTS + slot(name))) : removed;
     }
 
     private long ofSlot(int slot) {

@@ -41,11 +41,15 @@ final class SharedLoads {
      * What a load has produced.
      *
      * @param value null if the loader has returned null
+     * @param since the version at which the load began
      * @param stored false if the key was removed during the load, or the store has failed
      * @param refusal why the store has failed, or null
      */
     record Result(
-            @Nullable Bytes value, boolean stored, @Nullable MusterException refusal) {}
+            @Nullable Bytes value,
+            long since,
+            boolean stored,
+            @Nullable MusterException refusal) {}
 
     /** A load that began at the version {@code since}. It completes with null if it has nothing to share. */
     record Load(long since, Thread thread, CompletableFuture<@Nullable Result> result) {

@@ -31,9 +31,9 @@ class RemovalsTest {
             removals.add("sessions", key(i), 3 + i);
         }
         assertEquals(Removals.KEYS_MAX + 2, tables.rows());
-        assertEquals(2, removals.last("quotes", key(0)));
-        assertEquals(102, removals.last("sessions", key(0)));
-        assertEquals(503, removals.last("sessions", key(500)));
-        assertEquals(0, removals.last("prices", key(0)));
+        assertEquals(2, removals.last("quotes", key(0), true));
+        assertEquals(102, removals.last("sessions", key(0), true));
+        assertEquals(503, removals.last("sessions", key(500), true));
+        assertEquals(0, removals.last("prices", key(0), true));
     }
 }
