@@ -84,8 +84,7 @@ final class IncomingState {
         boolean empty = precopyChunks.size() == 1 && precopyChunks.getFirst().size() == 1;
         precopy = empty
                 ? new StateTakeover.LoadedPrecopy(Precopy.Action::run, List.of())
-                : takeover(List.of())
-                        .loadPrecopy(ChunkBuffer.read(precopyChunks, onProgress), preparation.keepsFields());
+                : takeover(List.of()).loadPrecopy(ChunkBuffer.read(precopyChunks, onProgress), preparation.keeping());
         precopyFailed |= precopy == null;
     }
 
@@ -94,8 +93,7 @@ final class IncomingState {
         Switch pending = Objects.requireNonNull(ledger.pending());
         // Skip the load in a new cluster: it has no state to take over, and its application should see no restore.
         if (unused && takeover(List.of()).holdsAlready(ChunkBuffer.read(base, onProgress))) {
-            loaded = new StateTakeover.Outcome(
-                    state, new Trial(pending.seal(), null, List.of(), 0, Trial.Pause.UNKNOWN));
+            loaded = new StateTakeover.Outcome(state, Trial.unmeasured(pending.seal(), null, 0));
             return;
         }
         Preparation preparation = ledger.preparation();

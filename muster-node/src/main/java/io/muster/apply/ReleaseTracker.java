@@ -307,7 +307,8 @@ public final class ReleaseTracker {
             Trial last = loaded.trial();
             trial = trial == null
                     ? last
-                    : new Trial(last.index(), last.failure(), last.losses(), trial.nanos(), trial.pause());
+                    : new Trial(
+                            last.index(), last.failure(), last.losses(), trial.nanos(), trial.pause(), trial.kept());
         }
         incoming.dropBase();
     }

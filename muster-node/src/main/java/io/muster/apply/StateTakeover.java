@@ -1,7 +1,8 @@
 package io.muster.apply;
 
 import io.muster.codec.state.Precopy;
-import io.muster.codec.type.Losses;
+import io.muster.codec.type.FieldKeeping;
+import io.muster.codec.type.KeptCost;
 import io.muster.raft.Payload;
 import io.muster.release.ApplicationCode;
 import io.muster.release.ChunkBuffer;
@@ -61,13 +62,13 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
      * also fails if a constructor uses {@code Replayable}, because the nodes agree on its values only at the seal.
      */
     @Nullable
-    LoadedPrecopy loadPrecopy(InputStream in, boolean keepsFields) {
+    LoadedPrecopy loadPrecopy(InputStream in, FieldKeeping keeping) {
         ProbeScope scope = new ProbeScope();
         ReplayScope outer = ReplayScope.swap(scope);
         try {
             Precopy.Loaded[] loaded = new Precopy.Loaded[1];
-            List<String> losses = Losses.keeping(
-                    keepsFields,
+            List<String> losses = keeping.load(
+                    null,
                     () -> release.code().adopt(() -> loaded[0] = release.code().loadPrecopy(in), null));
             return scope.wasUsed() ? null : new LoadedPrecopy(loaded[0], losses);
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
@@ -127,7 +128,8 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         Precopy.Loaded loaded = precopy == null ? Precopy.Action::run : precopy.loaded;
         // The scope covers the load too, because the initializer of a new field may draw a value.
         ReplayScope outer = ReplayScope.swap(context);
-        boolean keepsFields = pending != null && pending.keepsFields();
+        FieldKeeping keeping = pending == null ? FieldKeeping.NONE : pending.keeping();
+        KeptCost kept = new KeptCost();
         try {
             target.loadSessions(reader);
             Cost keys = loadKeys(target, reader);
@@ -136,7 +138,8 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
                 onFirstState(() -> loaded.loadChanges(() -> target.loadHandler(reader)));
                 loadNanos[0] = release.nanoTime() - began;
             };
-            losses.addAll(Losses.keeping(keepsFields, () -> release.code().adopt(load, context)));
+            losses.addAll(keeping.load(
+                    purpose == Purpose.TRIAL ? kept : null, () -> release.code().adopt(load, context)));
             // Without an active release, the state is that of the same constructors on another node.
             if ((purpose == Purpose.TRIAL || (pending != null && context != null))
                     && target.releases().ledger().active() != 0) {
@@ -151,7 +154,7 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
                             nanos - loadNanos[0],
                             keys)
                     : Trial.Pause.UNKNOWN;
-            return new Outcome(target, new Trial(index, null, List.copyOf(losses), nanos, pause));
+            return new Outcome(target, new Trial(index, null, List.copyOf(losses), nanos, pause, kept));
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
             return failed(index, e, release.nanoTime() - began);
         } finally {
@@ -207,7 +210,7 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         String text = failure instanceof Error || failure.getMessage() == null
                 ? failure.toString()
                 : failure.getMessage().replaceFirst("^section handler: ", "");
-        return new Outcome(null, new Trial(index, text, List.of(), nanos, Trial.Pause.UNKNOWN));
+        return new Outcome(null, Trial.unmeasured(index, text, nanos));
     }
 
     private static final class ByteCounter extends OutputStream {

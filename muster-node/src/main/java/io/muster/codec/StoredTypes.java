@@ -54,12 +54,17 @@ public final class StoredTypes {
     /** The names that each class gives up, by its position. They are not encoded either. */
     private final Map<Integer, Set<String>> dropped;
 
+    /** The result of {@link #keysOfAbsent}, which is not encoded either. */
+    private final SortedMap<String, List<Long>> keysOfAbsent;
+
     private StoredTypes(
             List<StoredType> types,
             SortedMap<String, List<Integer>> places,
             Set<String> derived,
             Set<String> keyConstants,
-            Map<Integer, Set<String>> dropped) {
+            Map<Integer, Set<String>> dropped,
+            SortedMap<String, List<Long>> keysOfAbsent) {
+        this.keysOfAbsent = keysOfAbsent;
         this.keyConstants = Set.copyOf(keyConstants);
         this.dropped = Map.copyOf(dropped);
         this.derived = Set.copyOf(derived);
@@ -78,7 +83,8 @@ public final class StoredTypes {
         places.forEach((place, codecs) -> positions.put(
                 place,
                 codecs.stream().map(codec -> builder.visit(codec.shape())).toList()));
-        return new StoredTypes(builder.types, positions, builder.derived, builder.keyConstants, builder.dropped);
+        return new StoredTypes(
+                builder.types, positions, builder.derived, builder.keyConstants, builder.dropped, builder.keysOfAbsent);
     }
 
     /**
@@ -139,6 +145,18 @@ public final class StoredTypes {
         return keyConstants;
     }
 
+    /** Returns the results of {@link RecordShape#keyOfAbsent} by the simple name of their class. */
+    public SortedMap<String, List<Long>> keysOfAbsent() {
+        return keysOfAbsent;
+    }
+
+    /** Returns whether a class of that simple name is stored. */
+    public boolean hasClass(String name) {
+        return types.stream()
+                .anyMatch(type ->
+                        type.kind() == StoredType.Kind.OBJECT && type.name().equals(name));
+    }
+
     /** Returns the encoded description. Equal builds give equal bytes. */
     public byte[] encode() {
         Packer out = new Packer();
@@ -196,7 +214,7 @@ public final class StoredTypes {
             places.put(in.string(), readPositions(in, count));
         }
         in.finish();
-        return new StoredTypes(types, places, Set.of(), Set.of(), Map.of());
+        return new StoredTypes(types, places, Set.of(), Set.of(), Map.of(), new TreeMap<>());
     }
 
     private static List<Integer> readPositions(Unpacker in, int types) {
@@ -215,6 +233,7 @@ public final class StoredTypes {
         private final Set<String> derived = new HashSet<>();
         private final Set<String> keyConstants = new HashSet<>();
         private final Map<Integer, Set<String>> dropped = new HashMap<>();
+        private final SortedMap<String, List<Long>> keysOfAbsent = new TreeMap<>();
 
         int visit(Shape<?> shape) {
             Integer known = classes.get(shape);
@@ -266,9 +285,18 @@ public final class StoredTypes {
 
         private int object(Shape<?> shape, Members members) {
             Map<StoredNames, Shape<?>> parts = new HashMap<>();
+            List<Long> keys = new ArrayList<>();
             for (int i = 0; i < members.count(); i++) {
                 parts.put(members.member(i).names(), members.member(i).shape());
+                if (shape instanceof RecordShape record) {
+                    record.keyOfAbsent(i).ifPresent(keys::add);
+                }
             }
+            // A key does not tell two classes with one simple name apart.
+            keysOfAbsent.merge(
+                    members.owner(),
+                    keys,
+                    (others, own) -> own.stream().filter(others::contains).toList());
             int position = addClass(shape, StoredType.Kind.OBJECT, members.owner(), parts);
             dropped.put(position, members.dropped());
             return position;

@@ -3,15 +3,19 @@ package io.muster.release;
 import io.muster.codec.Codecs;
 import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.type.FieldKeeping;
 import io.muster.codec.type.Losses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +46,12 @@ public record CodeOutline(
 
     /** The prefix of a dropped name that marks a constant which can be a key of a map. Earlier versions ignore it. */
     private static final String CONSTANT = "!constant ";
+
+    /**
+     * The prefix of a dropped name that lists the values which the components of a record get if the data lacks them.
+     * The record's name and the keys follow, with spaces between them. Earlier versions ignore it.
+     */
+    private static final String ABSENT = "!absent ";
 
     private static final String NEW_NAME = ". Restore the type, and give the new one a new name";
 
@@ -161,12 +171,39 @@ public record CodeOutline(
                 .map(name -> name.substring(name.indexOf(marker) + marker.length()));
     }
 
-    /** Returns the dropped names that mark the derived JSON properties and the key constants of a state. */
+    /** Returns the dropped names that mark derived JSON properties, key constants and absent components. */
     public static SortedSet<String> derivedIn(StoredTypes state) {
         SortedSet<String> marks = new TreeSet<>();
         state.derivedProperties().forEach(property -> marks.add(DERIVED + Losses.ofJson(property)));
         state.keyConstants().forEach(constant -> marks.add(CONSTANT + constant));
+        state.keysOfAbsent().forEach((record, keys) -> {
+            if (!keys.isEmpty()) {
+                marks.add(keys.stream()
+                        .map(key -> Long.toString(key, Character.MAX_RADIX))
+                        .collect(Collectors.joining(" ", ABSENT + record + " ", "")));
+            }
+        });
         return marks;
+    }
+
+    /** Returns how a switch from the build {@code writer} to this one keeps fields, with all that it may omit. */
+    public FieldKeeping keepingFrom(CodeOutline writer) {
+        Set<Long> own = keysOfAbsent(_ -> true).collect(Collectors.toSet());
+        return new FieldKeeping(
+                true,
+                writer.keysOfAbsent(state::hasClass)
+                        .filter(key -> !own.contains(key))
+                        .limit(FieldKeeping.OMITTED_MAX)
+                        .toList());
+    }
+
+    private Stream<Long> keysOfAbsent(Predicate<String> records) {
+        return dropped.stream()
+                .filter(mark -> mark.startsWith(ABSENT))
+                .map(mark -> List.of(mark.substring(ABSENT.length()).split(" ", -1)))
+                .filter(words -> records.test(words.getFirst()))
+                .flatMap(words -> words.stream().skip(1))
+                .map(key -> Long.parseLong(key, Character.MAX_RADIX));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.muster.release;
 
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.FieldKeeping;
 import io.muster.raft.Payload;
 
 /**
@@ -27,10 +28,10 @@ public sealed interface ReleaseEntry {
      * @param after the index at which the previous switch ended; with any other value, the entry is outdated and
      *     ignored
      * @param patienceMillis how long replicas wait for the next step before they abort the switch
-     * @param keepsFields whether the objects of the state keep the fields that the target lacks. It is encoded as the
-     *     complement of {@code patienceMillis}, and set only if no member runs a version without it
+     * @param keeping what becomes of the fields that the target lacks. If they are kept, {@code patienceMillis} is
+     *     encoded as its complement. The omitted values follow it, if there are any
      */
-    record Seal(long after, long target, long patienceMillis, boolean keepsFields) implements ReleaseEntry {}
+    record Seal(long after, long target, long patienceMillis, FieldKeeping keeping) implements ReleaseEntry {}
 
     /**
      * Asks a replica to write its {@code Precopy} into the log, while writes continue. It is
@@ -38,9 +39,9 @@ public sealed interface ReleaseEntry {
      *
      * @param after the index at which the previous switch ended
      * @param patienceMillis how long replicas wait for the next step
-     * @param keepsFields as in a seal
+     * @param keeping as in a seal
      */
-    record Prepare(long after, long target, long patienceMillis, boolean keepsFields) implements ReleaseEntry {}
+    record Prepare(long after, long target, long patienceMillis, FieldKeeping keeping) implements ReleaseEntry {}
 
     /** States that a member has applied no command of the active release after {@code index}. */
     record Report(long seal, long member, long index) implements ReleaseEntry {}
@@ -80,10 +81,8 @@ public sealed interface ReleaseEntry {
                 numbers(out, 1, entry.member, entry.incarnation, entry.release);
                 out.string(entry.problem);
             }
-            case Seal entry ->
-                numbers(out, 2, entry.after, entry.target, marked(entry.patienceMillis, entry.keepsFields));
-            case Prepare entry ->
-                numbers(out, 2, ~entry.after, entry.target, marked(entry.patienceMillis, entry.keepsFields));
+            case Seal entry -> begin(out, entry.after, entry.target, entry.patienceMillis, entry.keeping);
+            case Prepare entry -> begin(out, ~entry.after, entry.target, entry.patienceMillis, entry.keeping);
             case Report entry -> numbers(out, 3, entry.seal, entry.member, entry.index);
             case Chunk entry -> {
                 numbers(out, 4, entry.seal, entry.attempt, entry.donor, entry.offset, entry.total);
@@ -100,16 +99,20 @@ public sealed interface ReleaseEntry {
         return out.toByteArray();
     }
 
-    /** Returns the number that stands for a patience and the mark {@code keepsFields}. */
-    static long marked(long patienceMillis, boolean keepsFields) {
-        return keepsFields ? ~patienceMillis : patienceMillis;
+    /** Returns the number that stands for a value of at least 0 and a mark. It also takes the mark out again. */
+    static long marked(long value, boolean mark) {
+        return mark ? ~value : value;
     }
 
-    private static ReleaseEntry sealOrPrepare(long after, long target, long marked) {
-        boolean keeps = marked < 0;
-        return after < 0
-                ? new Prepare(~after, target, marked(marked, keeps), keeps)
-                : new Seal(after, target, marked(marked, keeps), keeps);
+    private static void begin(Packer out, long after, long target, long patienceMillis, FieldKeeping keeping) {
+        numbers(out, 2, after, target, marked(patienceMillis, keeping.keeps()));
+        keeping.writeOmitted(out);
+    }
+
+    private static ReleaseEntry sealOrPrepare(long after, long target, long marked, Unpacker rest) {
+        FieldKeeping keeping = FieldKeeping.read(marked < 0, !rest.isAtEnd(), rest);
+        long patience = marked(marked, keeping.keeps());
+        return after < 0 ? new Prepare(~after, target, patience, keeping) : new Seal(after, target, patience, keeping);
     }
 
     private static void numbers(Packer out, long... numbers) {
@@ -127,7 +130,7 @@ public sealed interface ReleaseEntry {
         int type = in.integer(1, 8);
         ReleaseEntry entry = switch (type) {
             case 1 -> new Announce(in.integer(), in.integer(), in.integer(), text(in.string()));
-            case 2 -> sealOrPrepare(in.integer(), in.integer(), in.integer());
+            case 2 -> sealOrPrepare(in.integer(), in.integer(), in.integer(), in);
             case 3 -> new Report(in.integer(), in.integer(), in.integer());
             case 4 ->
                 new Chunk(

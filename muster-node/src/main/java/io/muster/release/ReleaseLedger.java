@@ -2,6 +2,7 @@ package io.muster.release;
 
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.FieldKeeping;
 import io.muster.raft.EntryId;
 import io.muster.raft.Membership;
 import java.util.Collection;
@@ -287,8 +288,7 @@ public final class ReleaseLedger {
         return switch (entry) {
             case ReleaseEntry.Prepare prepare
             when stage() == SwitchStage.ACTIVE && prepare.after() == resolved && isOther(prepare.target()) ->
-                new Preparation(
-                        index, prepare.target(), prepare.patienceMillis(), prepare.keepsFields(), Switch.Base.NONE);
+                new Preparation(index, prepare.target(), prepare.patienceMillis(), prepare.keeping(), Switch.Base.NONE);
             case ReleaseEntry.Chunk chunk when open != null && chunk.seal() == open.index() -> open.after(chunk);
             case ReleaseEntry.Abort abort when open != null && abort.seal() == open.index() -> null;
             default -> open;
@@ -301,14 +301,14 @@ public final class ReleaseLedger {
                 millis,
                 seal.target(),
                 seal.patienceMillis(),
-                seal.keepsFields(),
+                seal.keeping(),
                 lastCommand,
                 Collections.emptySortedMap(),
                 Switch.Base.NONE,
                 Switch.Base.NONE);
         if (preparation != null
                 && (preparation.target() != seal.target()
-                        || preparation.keepsFields() != seal.keepsFields()
+                        || !preparation.keeping().equals(seal.keeping())
                         || !preparation.precopy().isComplete())) {
             preparation = null;
         }
@@ -386,8 +386,11 @@ public final class ReleaseLedger {
             out.integer(open.seal());
             out.integer(open.millis());
             out.integer(open.target());
-            out.integer(ReleaseEntry.marked(open.patienceMillis(), open.keepsFields()));
-            out.integer(open.lastCommand());
+            out.integer(
+                    ReleaseEntry.marked(open.patienceMillis(), open.keeping().keeps()));
+            out.integer(ReleaseEntry.marked(
+                    open.lastCommand(), !open.keeping().omitted().isEmpty()));
+            open.keeping().writeOmitted(out);
         }
     }
 
@@ -414,13 +417,14 @@ public final class ReleaseLedger {
             long millis = in.integer();
             long target = in.integer();
             long marked = in.integer();
+            long lastCommand = in.integer();
             ledger.pending = new Switch(
                     seal,
                     millis,
                     target,
                     ReleaseEntry.marked(marked, marked < 0),
-                    marked < 0,
-                    in.integer(),
+                    FieldKeeping.read(marked < 0, lastCommand < 0, in),
+                    ReleaseEntry.marked(lastCommand, lastCommand < 0),
                     Collections.emptySortedMap(),
                     Switch.Base.NONE,
                     Switch.Base.NONE);

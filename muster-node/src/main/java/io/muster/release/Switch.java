@@ -1,5 +1,6 @@
 package io.muster.release;
 
+import io.muster.codec.type.FieldKeeping;
 import io.muster.raft.Membership;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
  * @param millis the leader's time in that entry
  * @param target the release that is to become active
  * @param patienceMillis how long replicas wait for the next step
- * @param keepsFields see {@link ReleaseEntry.Seal}
+ * @param keeping see {@link ReleaseEntry.Seal}
  * @param lastCommand the index of the last command before the seal; a snapshot that covers it can be the base
  * @param reports the highest index that each member may have applied, for the members that know it
  * @param base how much of the base is in the log
@@ -23,7 +24,7 @@ public record Switch(
         long millis,
         long target,
         long patienceMillis,
-        boolean keepsFields,
+        FieldKeeping keeping,
         long lastCommand,
         SortedMap<Long, Long> reports,
         Base base,
@@ -52,11 +53,11 @@ public record Switch(
     }
 
     Switch with(Base next) {
-        return new Switch(seal, millis, target, patienceMillis, keepsFields, lastCommand, reports, next, first);
+        return new Switch(seal, millis, target, patienceMillis, keeping, lastCommand, reports, next, first);
     }
 
     Switch withFirst(Base next) {
-        return new Switch(seal, millis, target, patienceMillis, keepsFields, lastCommand, reports, base, next);
+        return new Switch(seal, millis, target, patienceMillis, keeping, lastCommand, reports, base, next);
     }
 
     /** Returns the index that the chunks of the first state name. A version without first states ignores them. */
@@ -75,7 +76,7 @@ public record Switch(
                 millis,
                 target,
                 patienceMillis,
-                keepsFields,
+                keeping,
                 lastCommand,
                 Collections.unmodifiableSortedMap(next),
                 base,

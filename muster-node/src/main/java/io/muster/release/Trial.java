@@ -1,5 +1,6 @@
 package io.muster.release;
 
+import io.muster.codec.type.KeptCost;
 import io.muster.codec.type.Losses;
 import java.util.List;
 import java.util.Objects;
@@ -16,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param losses the stored values that the code has no place for
  * @param nanos how long it took
  * @param pause what a switch with this state is expected to cost
+ * @param kept the heap that the fields which the code lacks would take
  */
-public record Trial(long index, @Nullable String failure, List<String> losses, long nanos, Pause pause) {
+public record Trial(long index, @Nullable String failure, List<String> losses, long nanos, Pause pause, KeptCost kept) {
     /**
      * The prefix of a problem that reports lost values, which an operator can accept. Log entries hold it, and replicas
      * of all versions recognize it while they apply them. So these words are a stored format, and must not change.
@@ -44,11 +46,16 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
         public static final Pause UNKNOWN = new Pause(0, 0, 0, 0, 0);
     }
 
+    /** Returns the outcome of a load that has failed or was not needed. */
+    public static Trial unmeasured(long index, @Nullable String failure, long nanos) {
+        return new Trial(index, failure, List.of(), nanos, Pause.UNKNOWN, new KeptCost());
+    }
+
     /** Returns this outcome without the losses that some earlier results of {@link #problem} name. */
     public Trial without(List<String> problems) {
         List<String> rest =
                 losses.stream().filter(loss -> !isNamed(loss, problems)).toList();
-        return new Trial(index, failure, rest, nanos, pause);
+        return new Trial(index, failure, rest, nanos, pause, kept);
     }
 
     /** Returns this outcome without the JSON properties that the writer of the state does not read either. */
@@ -56,7 +63,7 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
         List<String> rest = losses.stream()
                 .filter(loss -> writer == null || !writer.derives(loss))
                 .toList();
-        return new Trial(index, failure, rest, nanos, pause);
+        return new Trial(index, failure, rest, nanos, pause, kept);
     }
 
     private static boolean isNamed(String loss, List<String> problems) {

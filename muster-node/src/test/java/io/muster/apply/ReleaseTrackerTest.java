@@ -12,6 +12,7 @@ import io.muster.apply.entry.Applied;
 import io.muster.apply.entry.ApplyLimits;
 import io.muster.apply.entry.Envelope;
 import io.muster.apply.typed.TypedStateMachine;
+import io.muster.codec.type.FieldKeeping;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
@@ -106,7 +107,8 @@ class ReleaseTrackerTest {
 
     private long seal(Node target) {
         old.catchUp();
-        return append(new ReleaseEntry.Seal(old.state.releases().ledger().resolved(), target.release.id(), 1, false));
+        return append(new ReleaseEntry.Seal(
+                old.state.releases().ledger().resolved(), target.release.id(), 1, FieldKeeping.NONE));
     }
 
     private void copy(long seal, byte[] base) {

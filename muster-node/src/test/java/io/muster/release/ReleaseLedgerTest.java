@@ -11,6 +11,8 @@ import io.muster.apply.entry.Envelope;
 import io.muster.apply.entry.MalformedEnvelopeException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.FieldKeeping;
+import io.muster.codec.type.KeptCost;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Membership;
@@ -51,7 +53,7 @@ class ReleaseLedgerTest {
     }
 
     private long seal(long target) {
-        return log(new Seal(ledger.resolved(), target, 1, false));
+        return log(new Seal(ledger.resolved(), target, 1, FieldKeeping.NONE));
     }
 
     private static Chunk chunk(long seal, long attempt, long donor, long offset) {
@@ -111,7 +113,7 @@ class ReleaseLedgerTest {
     @Test
     void theEntriesOfAnEndedSwitchHaveNoEffectOnTheNext() {
         open(A);
-        Seal late = new Seal(ledger.resolved(), B, 1, false);
+        Seal late = new Seal(ledger.resolved(), B, 1, FieldKeeping.NONE);
         long old = log(late);
         log(new Abort(old, "why"));
         log(late);
@@ -210,7 +212,7 @@ class ReleaseLedgerTest {
     void aLongListOfLossesIsAcceptedInTheShownParts() {
         open(A);
         List<String> losses = List.of("a".repeat(100), "b".repeat(200), "c, d. e\n");
-        Trial trial = new Trial(1, null, losses, 0, Trial.Pause.UNKNOWN);
+        Trial trial = new Trial(1, null, losses, 0, Trial.Pause.UNKNOWN, new KeptCost());
         for (int shown = 1; shown <= losses.size(); shown++) {
             log(new Announce(
                     1, 1, B, ReleaseEntry.text(trial.without(ledger.consents(B)).problem(false))));
@@ -224,14 +226,24 @@ class ReleaseLedgerTest {
     @Test
     void theEncodingOfEntriesNeverChanges() {
         Map<ReleaseEntry, String> golden = Map.of(
-                new Announce(1, 2, 3, "x"), "01010203a178",
-                new Seal(1, 2, 3, false), "02010203",
-                new Report(1, 2, 3), "03010203",
-                new Chunk(1, 2, 3, 4, 5, Payload.wrap(new byte[] {6})), "040102030405c40106",
-                new Open(1), "0501",
-                new Abort(1, "x"), "0601a178",
-                new Approve(1), "0701",
-                new AcceptLoss(1), "0801");
+                new Announce(1, 2, 3, "x"),
+                "01010203a178",
+                new Seal(1, 2, 3, FieldKeeping.NONE),
+                "02010203",
+                new Seal(1, 2, 3, new FieldKeeping(true, List.of(7L, 8L))),
+                "020102fc020708",
+                new Report(1, 2, 3),
+                "03010203",
+                new Chunk(1, 2, 3, 4, 5, Payload.wrap(new byte[] {6})),
+                "040102030405c40106",
+                new Open(1),
+                "0501",
+                new Abort(1, "x"),
+                "0601a178",
+                new Approve(1),
+                "0701",
+                new AcceptLoss(1),
+                "0801");
         golden.forEach((entry, hex) -> {
             byte[] envelope = Envelope.release(entry);
             assertEquals("00000000000000000102" + hex, HexFormat.of().formatHex(envelope));

@@ -3,6 +3,7 @@ package io.muster.release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.codec.msgpack.Packer;
+import io.muster.codec.type.FieldKeeping;
 import io.muster.raft.Payload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,8 +53,9 @@ class SwitchStageTest {
                         : ledger.preparation() != null ? ledger.preparation().index() : index);
         Payload bytes = Payload.wrap(new byte[1]);
         return switch (column) {
-            case "Prepare" -> List.of(new ReleaseEntry.Prepare(ledger.resolved() + offset, target, 1, false));
-            case "Seal" -> List.of(new ReleaseEntry.Seal(ledger.resolved() + offset, target, 1, false));
+            case "Prepare" ->
+                List.of(new ReleaseEntry.Prepare(ledger.resolved() + offset, target, 1, FieldKeeping.NONE));
+            case "Seal" -> List.of(new ReleaseEntry.Seal(ledger.resolved() + offset, target, 1, FieldKeeping.NONE));
             case "Chunk" -> List.of(new ReleaseEntry.Chunk(begun, 1, index, 0, 1, bytes));
             case "First" -> List.of(new ReleaseEntry.Chunk(-begun, 1, index, 0, 1, bytes));
             case "Report" -> List.of(new ReleaseEntry.Report(begun, 1, 1));

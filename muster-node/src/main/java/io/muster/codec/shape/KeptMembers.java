@@ -2,11 +2,13 @@ package io.muster.codec.shape;
 
 import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.FieldKeeping;
 import io.muster.codec.type.Losses;
 import io.muster.codec.type.RemovedMembers;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,14 +38,33 @@ public final class KeptMembers {
 
     private static final ScopedValue<Boolean> IN_STATE_DIGEST = ScopedValue.newInstance();
 
+    private static final int SHARED_MAX = 64;
+
+    /** The lists that have only empty values. Many objects keep the same one. */
+    private final Map<List<Member>, List<Member>> shared = new ConcurrentHashMap<>();
+
     private final Map<Owner, List<Member>> byOwner = new ConcurrentHashMap<>();
     private final ReferenceQueue<Object> collected = new ReferenceQueue<>();
     // Spares the look-up for the classes that have never kept a member.
     private volatile boolean used;
 
     /** A member with its stored name, which has the {@link #MARK}, and its encoded value. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Member(String name, byte[] value) {}
+    @SuppressWarnings("ArrayRecordComponent") // compared by its content
+    public record Member(String name, byte[] value) {
+        boolean isEmpty() {
+            return Losses.skipsEmpty(new Unpacker(value));
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Member that && name.equals(that.name) && Arrays.equals(value, that.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * name.hashCode() + Arrays.hashCode(value);
+        }
+    }
 
     /** A weak reference that is equal to the others to the same object. */
     private static final class Owner extends WeakReference<Object> {
@@ -101,16 +122,19 @@ public final class KeptMembers {
                 || (GraphReader.of(in) == null
                         && (notes == null || !notes.hasReferences(start, in.position()))
                         && !SharedValues.occurIn(value));
+        boolean empty = Losses.skipsEmpty(new Unpacker(value));
         if (!(storable && alone)) {
-            if (!Losses.skipsEmpty(new Unpacker(value))) {
+            if (!empty) {
                 Losses.add(Losses.ofLinked(removed.qualified(name)));
             }
             return null;
         }
-        if (!marked && !Losses.skipsEmpty(new Unpacker(value))) {
+        if (!marked && !empty) {
             Losses.add(removed.qualified(name));
         }
-        return marked || Losses.areKept() ? new Member((MARK + unmarked(stored)).intern(), value) : null;
+        return marked || FieldKeeping.begins(removed, stored, value, empty)
+                ? new Member((MARK + unmarked(stored)).intern(), value)
+                : null;
     }
 
     /** Returns the members that an object keeps. */
@@ -128,10 +152,16 @@ public final class KeptMembers {
     public void set(Object owner, List<Member> members) {
         if (!members.isEmpty()) {
             used = true;
-            byOwner.put(new Owner(owner, collected), List.copyOf(members));
+            byOwner.put(new Owner(owner, collected), share(List.copyOf(members)));
         } else if (used) {
             byOwner.remove(new Owner(owner, null));
         }
+    }
+
+    private List<Member> share(List<Member> members) {
+        return shared.size() < SHARED_MAX && members.stream().allMatch(Member::isEmpty)
+                ? shared.computeIfAbsent(members, first -> first)
+                : shared.getOrDefault(members, members);
     }
 
     /** Computes the digest of a part of a state. Unlike the hash of an argument, it covers kept members. */

@@ -4,6 +4,8 @@ import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody;
 import java.io.IOException;
 import java.lang.classfile.Opcode;
+import java.lang.classfile.TypeKind;
+import java.lang.reflect.RecordComponent;
 import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -43,6 +45,39 @@ final class RecordCode {
     /** Returns whether the canonical constructor of a record has code that is not known to be harmless. */
     static boolean checks(Class<?> record) {
         return CHECKS.get(record);
+    }
+
+    /** Returns whether the canonical constructor certainly gives a component the value of its argument. */
+    static boolean assigns(Class<?> record, int index) {
+        RecordComponent[] components = record.getRecordComponents();
+        int variable = 1
+                + Stream.of(components)
+                        .limit(index)
+                        .mapToInt(before -> TypeKind.from(before.getType()).slotSize())
+                        .sum();
+        List<MethodBody.Instruction> code;
+        try {
+            code = ClassFile.of(record).body(constructor(record)).instructions();
+        } catch (IOException unknown) {
+            return false;
+        }
+        for (int at = 0; at < code.size(); at++) {
+            MethodBody.Instruction next = code.get(at);
+            ClassFile.Use use = next.use();
+            boolean changes =
+                    (next.is(Opcode.Kind.STORE) || next.is(Opcode.Kind.INCREMENT)) && next.operand() == variable;
+            boolean sets = next.opcode() == Opcode.PUTFIELD
+                    && use != null
+                    && use.name().equals(components[index].getName());
+            if (changes || (sets && !(loads(code.get(at - 2), 0) && loads(code.get(at - 1), variable)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean loads(MethodBody.Instruction instruction, int variable) {
+        return instruction.is(Opcode.Kind.LOAD) && instruction.operand() == variable;
     }
 
     /** Returns whether the canonical constructor reads the system clock, and then compares times. */

@@ -5,6 +5,7 @@ import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Added;
+import io.muster.codec.type.FieldKeeping;
 import io.muster.codec.type.MemberAccess;
 import io.muster.codec.type.RemovedMembers;
 import io.muster.scope.ProbeScope;
@@ -14,6 +15,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -203,6 +205,20 @@ public final class RecordShape implements Shape<Object> {
             defaults.check(in, members, stored, () -> construct(in, position, values, stored));
         }
         return members.keep(made, kept);
+    }
+
+    /**
+     * Returns the {@linkplain FieldKeeping#key key} of the value that a member certainly gets if the data lacks it.
+     * Only a record has one.
+     */
+    public OptionalLong keyOfAbsent(int index) {
+        if (!isRecord || !RecordCode.assigns(type, index)) {
+            return OptionalLong.empty();
+        }
+        Members.Member member = members.member(index);
+        byte[] value = Packer.pack(
+                out -> Tracker.write(out, member.shape(), member.shape().missing(), null));
+        return OptionalLong.of(FieldKeeping.key(removed, member.names().stored(), value));
     }
 
     /** Returns whether a load runs a constructor that it cannot bypass, and that may reject the stored values. */

@@ -1,7 +1,6 @@
 package io.muster.codec.type;
 
 import io.muster.codec.msgpack.Unpacker;
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +28,6 @@ public final class Losses implements AutoCloseable {
     private static final String KEEP_ELEMENTS =
             "Restore the comparator, equals, constructor or size limit that kept all elements";
     private static final ThreadLocal<@Nullable Losses> CURRENT = new ThreadLocal<>();
-    private static final ScopedValue<Boolean> KEEPING = ScopedValue.newInstance();
 
     /** The names in {@code muster.codec.accept-loss}. They apply to all nodes in this JVM. */
     private static final Set<String> ACCEPTED = ConcurrentHashMap.newKeySet();
@@ -60,16 +58,6 @@ public final class Losses implements AutoCloseable {
 
     private Losses(boolean acceptsRenames) {
         this.acceptsRenames = acceptsRenames;
-    }
-
-    /** Runs the load of a state, and tells it whether it belongs to a switch that keeps lost members. */
-    public static <T> T keeping(boolean keeps, ScopedValue.CallableOp<T, IOException> load) throws IOException {
-        return ScopedValue.where(KEEPING, keeps).call(load);
-    }
-
-    /** Returns whether this thread loads the state of a switch that keeps lost members. */
-    public static boolean areKept() {
-        return KEEPING.orElse(false);
     }
 
     /** Starts recording losses. Decoding rejects the same data as usual, but logs no warnings. */

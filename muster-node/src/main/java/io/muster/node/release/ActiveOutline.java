@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.codec.type.FieldKeeping;
 import io.muster.inspect.Rewindable;
 import io.muster.node.state.ReleaseView;
 import io.muster.question.Asked;
@@ -28,20 +29,26 @@ final class ActiveOutline {
      * @param misread why this build would misread or damage the release's state, or null
      * @param conflict why calls would fail while both builds run, or null
      * @param conflictIfLarge like {@code conflict}, but for a state that is too large to be copied for a read
+     * @param keeping how a switch keeps the release's fields
      */
     private record Known(
             long release,
             @Nullable CodeOutline outline,
             @Nullable String misread,
             @Nullable String conflict,
-            @Nullable String conflictIfLarge) {}
+            @Nullable String conflictIfLarge,
+            FieldKeeping keeping) {
+        Known(long release) {
+            this(release, null, null, null, null, FieldKeeping.ALL);
+        }
+    }
 
     private final ReleasedGroup group;
     private final OutlineFile file;
     private final @Nullable CodeOutline own;
     private final Map<Long, Asked<byte[]>> answers = new TreeMap<>();
     private long asked;
-    private volatile Known known = new Known(0, null, null, null, null);
+    private volatile Known known = new Known(0);
 
     ActiveOutline(ReleasedGroup group, OutlineFile file) {
         this.group = group;
@@ -60,7 +67,7 @@ final class ActiveOutline {
             group.state().release().onActive(null);
         }
         if (view.runsActiveRelease() || own == null) {
-            known = known.release == active ? known : new Known(active, null, null, null, null);
+            known = known.release == active ? known : new Known(active);
         } else if (known.release != active || known.outline == null) {
             byte[] encoded = file.get(group.id(), active);
             if (encoded == null) {
@@ -91,7 +98,7 @@ final class ActiveOutline {
             }
         }
         boolean answered = answers.values().stream().allMatch(ReleaseRequests::hasReplied);
-        known = new Known(answered ? active : 0, null, null, null, null);
+        known = new Known(answered ? active : 0);
     }
 
     private void compare(CodeOutline mine, long release, CodeOutline active) {
@@ -101,7 +108,8 @@ final class ActiveOutline {
                 active,
                 mine.misreadState(active),
                 mine.conflictWith(active, true),
-                mine.conflictWith(active, false));
+                mine.conflictWith(active, false),
+                mine.keepingFrom(active));
     }
 
     /** Returns whether the outline of the active release has been compared, or no reachable member has it. */
@@ -127,6 +135,12 @@ final class ActiveOutline {
     String conflict(ReleaseView view, boolean copiesState) {
         Known now = known;
         return now.release != view.ledger().active() ? null : copiesState ? now.conflict : now.conflictIfLarge;
+    }
+
+    /** Returns how a switch keeps the fields of the active release, with all values that it may omit. */
+    FieldKeeping keeping(ReleaseView view) {
+        Known now = known;
+        return now.release == view.ledger().active() ? now.keeping : FieldKeeping.ALL;
     }
 
     private @Nullable CodeOutline active(ReleaseView view) {

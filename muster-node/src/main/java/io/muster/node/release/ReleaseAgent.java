@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.codec.type.FieldKeeping;
 import io.muster.codes.NodeCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.node.state.ReleaseView;
@@ -207,8 +208,8 @@ final class ReleaseAgent implements ReleasedState.Observer {
         Switch pending = ledger.pending();
         observe(ledger);
         observeReplicas();
-        if (health.needsTrial(view)) {
-            group.room().update(view);
+        if (health.needsTrial(view) && outline.isSettled(view)) {
+            group.room().update(view, keeping(view));
         }
         health.update(view, pending == null ? 0 : group.now() - changedAt);
         log.update(view);
@@ -330,9 +331,19 @@ final class ReleaseAgent implements ReleasedState.Observer {
         if (!health.prepares(view) || areReplicasGone()) {
             seal(view);
         } else if (!group.activePeers().isEmpty() && hasBackedOff(view.ledger().aborts() + abandoned)) {
-            propose(new ReleaseEntry.Prepare(
-                    view.ledger().resolved(), group.own(), patience(view), group.keepsFields(view)));
+            propose(new ReleaseEntry.Prepare(view.ledger().resolved(), group.own(), patience(view), keeping(view)));
         }
+    }
+
+    /** Returns what a switch to this node's release is to do with the fields that it lacks. */
+    private FieldKeeping keeping(ReleaseView view) {
+        if (!group.keepsFields(view)) {
+            return FieldKeeping.NONE;
+        }
+        FieldKeeping omitting = outline.keeping(view);
+        return omitting.omitted().isEmpty() || group.node().peerAdmission().olderMember() == null
+                ? omitting
+                : FieldKeeping.ALL;
     }
 
     private boolean areKeysStored(ReleaseView view) {
@@ -341,8 +352,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
 
     private void seal(ReleaseView view) {
         if (view.ledger().preparation() != null || hasBackedOff(view.ledger().aborts())) {
-            propose(new ReleaseEntry.Seal(
-                    view.ledger().resolved(), group.own(), patience(view), group.keepsFields(view)));
+            propose(new ReleaseEntry.Seal(view.ledger().resolved(), group.own(), patience(view), keeping(view)));
         }
     }
 
@@ -399,7 +409,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         String problem = misread != null || base == null ? misread : base.problem(defers);
         if (problem != null) {
             abort(pending, problem);
-        } else if (loaded != null && pending.keepsFields() && !loaded.canKeepFields()) {
+        } else if (loaded != null && pending.keeping().keeps() && !loaded.canKeepFields()) {
             abort(pending, "it must begin again without keeping fields");
         } else if (view.missingKeys() != 0) {
             // Another node may have the keys, so it gets time to open the release.

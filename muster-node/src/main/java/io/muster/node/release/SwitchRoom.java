@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.codec.type.FieldKeeping;
 import io.muster.node.state.ReleaseView;
 import io.muster.release.Trial;
 import java.time.Duration;
@@ -7,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the heap has room for the encoded state, which the donor and the nodes of the target hold beside
- * their own state during a switch. Only the {@code ReleaseAgent} measures; any thread may read the verdict.
+ * their own state during a switch, and for the fields that the switch keeps.
+ * Only the {@code ReleaseAgent} measures; any thread may read the verdict.
  */
 final class SwitchRoom {
     /** A refusal costs a full collection, so it is not repeated at each step. */
@@ -23,14 +25,13 @@ final class SwitchRoom {
     }
 
     /** Checks the switch to this standby's release. After its trial, a standby holds as much as a replica. */
-    void update(ReleaseView view) {
+    void update(ReleaseView view, FieldKeeping keeping) {
         Trial trial = view.trial();
         boolean underWay = view.ledger().pending() != null || view.ledger().preparation() != null;
         if (trial != null && !(underWay && hasChecked(trial))) {
             // Without a replica, this node is also the donor. During a switch, the heap holds the copy already.
-            check(
-                    trial,
-                    underWay ? 0 : trial.pause().bytes() * (group.activePeers().isEmpty() ? 2 : 1));
+            long copies = trial.pause().bytes() * (group.activePeers().isEmpty() ? 2 : 1);
+            check(trial, underWay ? 0 : copies + trial.kept().bytes(keeping));
         }
     }
 
@@ -58,7 +59,7 @@ final class SwitchRoom {
         Verdict last = verdict;
         return last.fits || !trial.equals(last.trial)
                 ? null
-                : "the heap has no room for the " + Math.ceilDiv(last.bytes, 1 << 20) + " MiB that the switch copies."
+                : "the heap has no room for the " + Math.ceilDiv(last.bytes, 1 << 20) + " MiB that the switch needs."
                         + " Raise the heap of every member that holds state in a deployment of the previous build, or"
                         + " remove data";
     }

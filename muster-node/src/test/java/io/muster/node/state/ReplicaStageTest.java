@@ -2,6 +2,7 @@ package io.muster.node.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.codec.type.FieldKeeping;
 import io.muster.raft.Payload;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseLedger;
@@ -13,10 +14,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks the stage of a node for each stage of the log and each set of facts. */
 class ReplicaStageTest {
     private static final List<ReleaseEntry> LOG = List.of(
-            new ReleaseEntry.Seal(0, 1, 1, false),
+            new ReleaseEntry.Seal(0, 1, 1, FieldKeeping.NONE),
             new ReleaseEntry.Chunk(1, 1, 1, 0, 1, Payload.wrap(new byte[1])),
             new ReleaseEntry.Open(1),
-            new ReleaseEntry.Seal(3, 2, 1, false));
+            new ReleaseEntry.Seal(3, 2, 1, FieldKeeping.NONE));
 
     @ParameterizedTest
     @CsvSource({

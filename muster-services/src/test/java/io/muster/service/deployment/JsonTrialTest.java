@@ -6,6 +6,7 @@ import io.muster.StoredAsJson;
 import io.muster.codec.Codecs;
 import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.type.KeptCost;
 import io.muster.codec.type.Losses;
 import io.muster.release.CodeOutline;
 import io.muster.release.Trial;
@@ -42,7 +43,7 @@ public class JsonTrialTest {
         Trial trial;
         try (Losses losses = Losses.tolerate()) {
             assertEquals(new RenamedInJson.Quote(0), reader.decode(stored));
-            trial = new Trial(1, null, losses.names(), 0, Trial.Pause.UNKNOWN);
+            trial = new Trial(1, null, losses.names(), 0, Trial.Pause.UNKNOWN, new KeptCost());
         }
         assertEquals(
                 List.of("Quote.price in JSON"),
