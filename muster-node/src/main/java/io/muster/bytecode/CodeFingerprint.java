@@ -1,5 +1,6 @@
 package io.muster.bytecode;
 
+import io.muster.platform.ClassCache;
 import java.lang.ref.SoftReference;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
@@ -29,12 +30,8 @@ public final class CodeFingerprint {
     private static final String FORMERLY_OMITTED = "io\\.muster\\.(cdi\\.|service\\.(\\w+\\.)?)?[A-Z][\\w$]*";
 
     /** Caches the summaries softly, because the workflows of an application reach mostly the same classes. */
-    private static final ClassValue<SoftReference<Summary>> SUMMARIES = new ClassValue<>() {
-        @Override
-        protected SoftReference<Summary> computeValue(Class<?> type) {
-            return new SoftReference<>(summarize(type).orElse(null));
-        }
-    };
+    private static final ClassCache<SoftReference<Summary>> SUMMARIES =
+            new ClassCache<>(type -> new SoftReference<>(summarize(type).orElse(null)));
 
     private final List<Class<?>> roots;
     private final BiPredicate<Class<?>, Class<?>> belongsTo;

@@ -5,6 +5,7 @@ import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.FieldKeeping;
 import io.muster.codec.type.Losses;
 import io.muster.codec.type.RemovedMembers;
+import io.muster.platform.ClassCache;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
@@ -29,12 +30,7 @@ public final class KeptMembers {
     /** The prefix of the stored name of a kept member. */
     public static final String MARK = "~";
 
-    private static final ClassValue<KeptMembers> OF_CLASS = new ClassValue<>() {
-        @Override
-        protected KeptMembers computeValue(Class<?> type) {
-            return new KeptMembers();
-        }
-    };
+    private static final ClassCache<KeptMembers> OF_CLASS = new ClassCache<>(_ -> new KeptMembers());
 
     private static final ScopedValue<Boolean> IN_STATE_DIGEST = ScopedValue.newInstance();
 

@@ -13,6 +13,7 @@ import io.muster.codec.shape.Subclasses;
 import io.muster.codec.shape.ValueCodecShape;
 import io.muster.codec.state.StateField;
 import io.muster.codec.type.Masks;
+import io.muster.platform.ClassCache;
 import io.muster.spi.ValueCodec;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -50,12 +51,7 @@ public final class SensitiveValues {
     /** Bounds the search of a large state, or of an event that refers to a container. Near objects come first. */
     private static final int OBJECTS_MAX = 200_000;
 
-    private static final ClassValue<List<Part>> PARTS = new ClassValue<>() {
-        @Override
-        protected List<Part> computeValue(Class<?> type) {
-            return partsOf(type);
-        }
-    };
+    private static final ClassCache<List<Part>> PARTS = new ClassCache<>(SensitiveValues::partsOf);
 
     private final Set<String> found = new LinkedHashSet<>();
     private final ArrayDeque<Reached> waiting = new ArrayDeque<>();

@@ -4,6 +4,7 @@ import static java.lang.constant.ConstantDescs.CD_Object;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
+import io.muster.platform.ClassCache;
 import io.muster.platform.SerializationConstructors;
 import java.io.IOException;
 import java.lang.classfile.CodeBuilder;
@@ -27,19 +28,14 @@ import java.util.stream.Stream;
 public final class ClassProxy {
     private static final String SUFFIX = "$$MusterProxy";
     private static final AtomicInteger NUMBERS = new AtomicInteger();
-    private static final ClassValue<Generated> CLASSES = new ClassValue<>() {
-        @Override
-        protected Generated computeValue(Class<?> type) {
-            return subclass(
-                    type,
-                    new Overrides(type)
-                            .entryPoints().stream()
-                                    .filter(method -> !Modifier.isFinal(method.getModifiers())
-                                            && Overrides.isOverridableIn(type, method)
-                                            && !isForwardingBridge(method))
-                                    .toList());
-        }
-    };
+    private static final ClassCache<Generated> CLASSES = new ClassCache<>(type -> subclass(
+            type,
+            new Overrides(type)
+                    .entryPoints().stream()
+                            .filter(method -> !Modifier.isFinal(method.getModifiers())
+                                    && Overrides.isOverridableIn(type, method)
+                                    && !isForwardingBridge(method))
+                            .toList()));
 
     private static final ClassDesc HANDLER = describe(InvocationHandler.class);
     private static final ClassDesc METHODS = describe(Method[].class);

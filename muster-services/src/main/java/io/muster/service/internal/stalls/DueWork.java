@@ -3,6 +3,7 @@ package io.muster.service.internal.stalls;
 import io.muster.Host;
 import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.Waits;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class DueWork implements TimerDriver.Progress {
-    private static final ThreadLocal<DueWork> OF_THREAD = new ThreadLocal<>();
+    /** The reference is weak, because a thread of the application may outlive Muster's class loader. */
+    private static final ThreadLocal<WeakReference<DueWork>> OF_THREAD =
+            ThreadLocal.withInitial(() -> new WeakReference<>(null));
 
     private final Set<DueWork> due;
     private final Host host;
@@ -36,7 +39,7 @@ public final class DueWork implements TimerDriver.Progress {
     /** Records that the work is due, unless it already is. The cause is reported if the work makes no progress. */
     @Override
     public void begin(String cause, String example) {
-        OF_THREAD.set(this);
+        OF_THREAD.set(new WeakReference<>(this));
         if (!due.contains(this)) {
             heldUp(cause, example);
         }
@@ -52,7 +55,7 @@ public final class DueWork implements TimerDriver.Progress {
      * the other anew.
      */
     public Runnable replaceCurrent(String cause, String example) {
-        DueWork replaced = OF_THREAD.get();
+        DueWork replaced = OF_THREAD.get().get();
         if (replaced != null) {
             replaced.end();
         }
@@ -86,7 +89,7 @@ public final class DueWork implements TimerDriver.Progress {
 
     /** Records that the work which this thread has begun waits for a rate. That time does not count. */
     public static void waitsForRate(Duration time) {
-        DueWork work = OF_THREAD.get();
+        DueWork work = OF_THREAD.get().get();
         if (work != null) {
             work.postpone(time);
         }
@@ -111,7 +114,7 @@ public final class DueWork implements TimerDriver.Progress {
     /** Records that the work is done, or is no longer due. */
     @Override
     public void end() {
-        if (equals(OF_THREAD.get())) {
+        if (equals(OF_THREAD.get().get())) {
             OF_THREAD.remove();
         }
         due.remove(this);

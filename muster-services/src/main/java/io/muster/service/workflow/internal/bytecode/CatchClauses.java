@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.bytecode;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
+import io.muster.platform.ClassCache;
 import io.muster.service.workflow.ActivityFailedException;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -17,12 +18,7 @@ import java.util.stream.Stream;
 public final class CatchClauses {
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
-    private static final ClassValue<Optional<ClassFile>> FILES = new ClassValue<>() {
-        @Override
-        protected Optional<ClassFile> computeValue(Class<?> type) {
-            return ClassFile.find(type);
-        }
-    };
+    private static final ClassCache<Optional<ClassFile>> FILES = new ClassCache<>(ClassFile::find);
 
     private CatchClauses() {}
 
