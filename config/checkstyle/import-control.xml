@@ -308,7 +308,7 @@
       <disallow pkg="io.muster.node" exact-match="true"/>
     </subpackage>
     <subpackage name="heap">
-      <allow pkg="io.muster.node.(telemetry|threads|loop|groups|components|heap)" regex="true"/>
+      <allow pkg="io.muster.node.(telemetry|threads|clock|peer|call|loop|groups|components|heap)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="backup">

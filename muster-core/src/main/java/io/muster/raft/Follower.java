@@ -47,6 +47,11 @@ final class Follower extends NonLeader {
         if (state.now() < deadline) {
             return this;
         }
+        if (state.leader != 0 && (state.isPausing(state.leader) || state.isPausing(state.config.self()))) {
+            // Starts the timeout anew, so that the followers still campaign at different times.
+            deadline = state.now() + state.randomElectionTicks();
+            return this;
+        }
         return state.mayCampaign() && !state.withholdsVotes() ? Candidate.preVote(state) : this;
     }
 

@@ -110,6 +110,16 @@ public sealed interface Input {
     record StoodStill(long since) implements Input {}
 
     /**
+     * Reports that a node, which may be this one, is about to pause its process. Until the given tick, its silence
+     * neither starts an election nor makes a leader step down. Leases end as always. A broken connection ends the
+     * announcement, and a later announcement replaces it.
+     *
+     * @param node node key
+     * @param until the tick by which the node has been heard again
+     */
+    record PauseAnnounced(long node, long until) implements Input {}
+
+    /**
      * Reports whether the group's newest configuration lists this node with a data directory other than its current
      * one. This happens when the node has lost its data, or was removed and has rejoined. The initial value is false.
      *

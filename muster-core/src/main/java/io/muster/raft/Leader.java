@@ -144,7 +144,10 @@ final class Leader implements RoleState {
         long heard = Math.min(replication.quorumContact(), state.durability.waitingSince(state.now()));
         stepDownAt = heard + state.stepDownTicks();
         if (state.now() >= stepDownAt) {
-            return stepDown();
+            if (state.announcedPauses.keySet().stream().noneMatch(state::isPausing)) {
+                return stepDown();
+            }
+            stepDownAt = state.now() + state.config.timing().heartbeatTicks();
         }
         transfer.tick();
         reconfiguration.tick();

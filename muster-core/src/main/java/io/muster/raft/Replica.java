@@ -76,6 +76,7 @@ public final class Replica {
             case Input.SnapshotFetched fetched -> fetched(fetched.mark());
             case Input.PeerUnreachable peer -> {
                 state.unreachable.add(peer.peer());
+                state.announcedPauses.remove(peer.peer());
                 roleState = roleState.onUnreachable(peer.peer());
             }
             case Input.PeerReachable peer -> {
@@ -91,6 +92,10 @@ public final class Replica {
                 roleState.onSilent(peer.peer(), peer.silent());
             }
             case Input.StoodStill still -> roleState = roleState.onPaused(still.since());
+            case Input.PauseAnnounced pause -> {
+                state.announcedPauses.values().removeIf(until -> until <= state.now());
+                state.announcedPauses.put(pause.node(), pause.until());
+            }
             case Input.Disowned disowned -> disown(disowned.now());
         }
     }

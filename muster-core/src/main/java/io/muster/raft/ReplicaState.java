@@ -2,6 +2,7 @@ package io.muster.raft;
 
 import io.muster.raft.quorum.Electorate;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ final class ReplicaState {
     final TreeSet<Long> unreachable = new TreeSet<>();
     /** The node keys of the peers from which this node has recently received a message. */
     final TreeSet<Long> heardPeers = new TreeSet<>();
+
+    /** The tick until which each node has announced a pause. */
+    final TreeMap<Long, Long> announcedPauses = new TreeMap<>();
 
     /**
      * The buffer for the actions that this replica requests, such as sending a message. The initial value is a
@@ -481,5 +485,10 @@ final class ReplicaState {
 
     void announce(Role role) {
         effects.add(new Effect.Announce(role, term, leader));
+    }
+
+    /** Returns whether a node has announced a pause that has not ended. */
+    boolean isPausing(long node) {
+        return announcedPauses.getOrDefault(node, 0L) > now();
     }
 }

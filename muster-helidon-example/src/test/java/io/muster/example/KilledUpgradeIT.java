@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -21,16 +22,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Kills three processes of a released example under load, and starts the same example with this build's Muster. */
+/** Kills three processes of a released example under load, and starts an example with this build's Muster. */
 @Tag("deep")
 class KilledUpgradeIT {
     private static final String EXAMPLE = "muster-helidon-example";
     private static final Duration TIMEOUT = Timeouts.minutes(2);
+    private static final String ONE_NODE = "Start the previous build on one node";
+    private static final String ALL_NODES = "Start the previous build on all nodes";
     private static final String TEXT = "text/plain";
     private static final String JSON = "application/json";
 
@@ -69,18 +74,33 @@ class KilledUpgradeIT {
     }
 
     static List<String> releases() {
-        return Releases.newest(2);
+        return Releases.newest(Releases.ALL.size());
+    }
+
+    @Test
+    void theSameExampleServesEveryAcknowledgedWriteAtOnce() throws Exception {
+        Path sources = directory.resolve("sources");
+        GitHistory.extract(Releases.PREVIOUS, EXAMPLE, sources);
+        Path upgraded =
+                ReleasedProgram.compile(sources.resolve(EXAMPLE)).jarWithLibraries(EXAMPLE, "io.muster.example.Main");
+        assertEquals("", killAndUpgrade(Releases.PREVIOUS, upgraded));
     }
 
     @ParameterizedTest
     @MethodSource("releases")
-    void theNewExampleServesEveryAcknowledgedWrite(String release) throws Exception {
-        Path sources = directory.resolve("sources");
-        GitHistory.extract(release, EXAMPLE, sources);
-        Path upgraded =
-                ReleasedProgram.compile(sources.resolve(EXAMPLE)).jarWithLibraries(EXAMPLE, "io.muster.example.Main");
-        List<String> command = ProcessCluster.javaJar(
-                install(ReleasedExample.jar(release)), "-XX:TieredStopAtLevel=1", "-Dmuster.shards=4");
+    void thisExampleServesEveryAcknowledgedWriteAfterTheStepThatItNames(String release) throws Exception {
+        String step = killAndUpgrade(release, Path.of("target", EXAMPLE + ".jar"));
+        System.out.println(release + ": " + (step.isEmpty() ? "at once" : step));
+        assertTrue(step.isEmpty() || step.equals(release.equals(Releases.PREVIOUS) ? ONE_NODE : ALL_NODES), step);
+    }
+
+    /** Returns the step that the new build has asked for, or an empty text. */
+    private String killAndUpgrade(String release, Path upgraded) throws Exception {
+        Path released = ReleasedExample.jar(release);
+        List<String> command = new ArrayList<>(ProcessCluster.javaJar(install(released), "-XX:TieredStopAtLevel=1"));
+        if (!release.equals(Releases.ALL.getLast())) {
+            command.add(1, "-Dmuster.shards=4");
+        }
         try (ProcessCluster cluster = ProcessCluster.startWithoutProxies(3, directory, command)) {
             try {
                 cluster.awaitReady();
@@ -88,17 +108,44 @@ class KilledUpgradeIT {
                 requireOk(client.post("/bank/accounts/rich", JSON, "{\"balance\":1000000}", ""));
                 requireOk(client.post("/bank/accounts/poor", JSON, "{\"balance\":0}", ""));
                 killUnderLoad(cluster);
-                install(upgraded);
-                cluster.nodes().forEach(NodeProcess::start);
+
+                restart(cluster.nodes(), upgraded);
+                Await.until(
+                        "all nodes are ready, or ask for a step",
+                        TIMEOUT,
+                        () -> cluster.nodes().stream()
+                                .allMatch(node -> node.ready() || !stepOf(node).isEmpty()));
+                String step = stepOf(cluster.nodes().getFirst());
+                if (!step.isEmpty()) {
+                    List<NodeProcess> asked = cluster.nodes().subList(0, step.equals(ONE_NODE) ? 1 : 3);
+                    restart(asked, released);
+                    asked.forEach(cluster::awaitReady);
+                    restart(asked, upgraded);
+                }
                 cluster.awaitReady();
                 // The kill has left one write of each caller without an answer.
                 loads.forEach(load -> requireOk(load.step(cluster)));
                 cluster.nodes().forEach(node -> check(node.http()));
                 cluster.awaitEqualDigests();
+                return step;
             } catch (AssertionError | RuntimeException e) {
                 throw cluster.failure(e);
             }
         }
+    }
+
+    private void restart(List<NodeProcess> nodes, Path jar) throws IOException {
+        nodes.stream().filter(NodeProcess::alive).forEach(node -> assertTrue(node.stop(TIMEOUT), node::toString));
+        install(jar);
+        nodes.forEach(NodeProcess::start);
+    }
+
+    private static String stepOf(NodeProcess node) {
+        String health = node.http().get("/health/ready").body();
+        return Stream.of(ONE_NODE, ALL_NODES)
+                .filter(health::contains)
+                .findFirst()
+                .orElse("");
     }
 
     /** The route takes no idempotency key, so a caller must look whether its unanswered call was applied. */

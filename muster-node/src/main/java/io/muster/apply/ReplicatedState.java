@@ -575,6 +575,11 @@ public final class ReplicatedState {
         return GroupSecret.allowsAllValues(secret.bytes());
     }
 
+    /** Returns whether an entry has had the mark for large events. Any thread may call this method. */
+    public boolean keepsEvents() {
+        return keepsEvents;
+    }
+
     /** Returns the number of open client sessions. */
     public int openSessions() {
         return sessions.size();

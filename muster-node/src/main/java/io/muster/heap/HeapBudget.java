@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +40,7 @@ public final class HeapBudget {
     private final LongAdder written = new LongAdder();
 
     private volatile View view = View.NONE;
+    private volatile LongSupplier collector;
 
     /**
      * What the members have reported.
@@ -108,6 +108,7 @@ public final class HeapBudget {
     public HeapBudget(long heap, HeapMeter meter) {
         this.heap = heap;
         this.meter = meter;
+        this.collector = meter::collect;
     }
 
     /** Creates the budget of a node. */
@@ -192,6 +193,11 @@ public final class HeapBudget {
         return sum;
     }
 
+    /** Sets the gate of a member, which runs a {@link HeapMeter#collect} for the callers of this class. */
+    public void collectThrough(LongSupplier gate) {
+        collector = gate;
+    }
+
     /** Replaces what the members have reported. */
     public void publish(View next) {
         view = next;
@@ -213,13 +219,16 @@ public final class HeapBudget {
         long smallest = Long.MAX_VALUE;
         long measured = Long.MAX_VALUE;
         long bound = Long.MAX_VALUE;
+        long tenured = Long.MAX_VALUE;
         for (HeapReport report : reports) {
             smallest = Math.min(smallest, report.heap());
             measured = Math.min(measured, report.measured());
             bound = Math.min(bound, report.bound());
+            tenured = Math.min(tenured, report.tenured());
         }
         long counted = counted();
-        return new HeapUsage(smallest, measured + counted, bound + counted + written(), sum(Account::evictable));
+        return new HeapUsage(
+                smallest, measured + counted, bound + counted + written(), sum(Account::evictable), tenured);
     }
 
     /**
@@ -229,14 +238,15 @@ public final class HeapBudget {
     public HeapUsage shown() {
         View known = view;
         if (known.reports.isEmpty()) {
-            return new HeapUsage(meter.max(), meter.collections() == 0 ? meter.used() : meter.retained(), 0, 0);
+            return new HeapUsage(
+                    meter.max(), meter.collections() == 0 ? meter.used() : meter.retained(), 0, 0, meter.tenured());
         }
         List<HeapReport> reports = known.of(known.fullest);
         HeapUsage usage = usage(reports);
         long retained = reports.stream().mapToLong(HeapReport::retained).min().orElseThrow();
-        return usage.measured() >= usage.at(HeapUsage.EVICTION) || retained <= usage.measured()
+        return usage.measured() >= usage.evictionMark() || retained <= usage.measured()
                 ? usage
-                : new HeapUsage(usage.heap(), retained, usage.bound(), usage.evictable());
+                : new HeapUsage(usage.heap(), retained, usage.bound(), usage.evictable(), usage.tenured());
     }
 
     /** Returns whether some group refuses growth. */
@@ -262,32 +272,30 @@ public final class HeapBudget {
         return Optional.ofNullable(view.tooSmall ? own() : null);
     }
 
-    /** Returns whether so many more bytes certainly fit. False means that garbage may be in their way. */
-    public boolean fits(long bytes) {
+    private static boolean fits(long bytes, long heap) {
+        return bytes <= heap / 100 * HeapUsage.CRITICAL;
+    }
+
+    private long smallestHeap() {
         HeapUsage usage = usage();
-        long smallest = Math.min(meter.max(), usage == null ? Long.MAX_VALUE : usage.heap());
-        return bytes <= smallest / 100 * HeapUsage.CRITICAL - meter.used();
+        return Math.min(meter.max(), usage == null ? Long.MAX_VALUE : usage.heap());
     }
 
     /**
-     * Like {@link #fits}, but forces a collection before it returns false, and blocks for that time. Under 2 % of the
-     * heap always fit, so that the application's leak does not stop the deployment of its fix.
+     * Returns whether so many more bytes fit the smallest heap. It blocks for a collection before it returns false.
+     * Under 2 % of the heap always fit, so that the application's leak does not stop the deployment of its fix.
      */
     public boolean fitsAfterMeasuring(long bytes) {
-        return bytes < meter.max() / 50 || measuring(() -> fits(bytes));
+        return bytes < meter.max() / 50 || fitsAfterMeasuring(bytes, smallestHeap());
     }
 
     /** Returns whether a copy that only this node holds fits its own heap. It blocks like the previous method. */
     public boolean fitsHere(long bytes) {
-        return measuring(() -> bytes <= meter.max() / 100 * HeapUsage.CRITICAL - meter.used());
+        return fitsAfterMeasuring(bytes, meter.max());
     }
 
-    private boolean measuring(BooleanSupplier fits) {
-        if (fits.getAsBoolean()) {
-            return true;
-        }
-        meter.collect();
-        return fits.getAsBoolean();
+    private boolean fitsAfterMeasuring(long bytes, long heap) {
+        return fits(bytes + meter.used(), heap) || fits(bytes + collector.getAsLong(), heap);
     }
 
     /** Returns whether snapshots and digests may hold copies of so many bytes. Otherwise they encode in place. */

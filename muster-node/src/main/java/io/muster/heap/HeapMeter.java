@@ -14,6 +14,11 @@ public interface HeapMeter {
     /** Returns what the last collection has left. That includes the garbage which it did not look at. */
     long retained();
 
-    /** Runs a full garbage collection, and waits for its end. It may stop all threads. */
-    void collect();
+    /** Returns the size that the part of the heap for long-lived objects can reach. */
+    default long tenured() {
+        return max();
+    }
+
+    /** Stops all threads, and returns the bytes that the reachable objects take. */
+    long collect();
 }

@@ -21,12 +21,13 @@ import java.util.TreeSet;
  * @param retained what its last collection of any kind has left
  * @param led the number of static groups that it leads
  * @param groups the static groups for which it counts
+ * @param tenured see {@link HeapMeter#tenured}
  */
 public record HeapReport(
-        String member, long heap, long measured, long bound, long retained, int led, Set<String> groups) {
+        String member, long heap, long measured, long bound, long retained, int led, Set<String> groups, long tenured) {
     /** Returns this report with other amounts added to {@code measured} and to {@code bound}. */
     public HeapReport plus(long toMeasured, long toBound) {
-        return new HeapReport(member, heap, measured + toMeasured, bound + toBound, retained, led, groups);
+        return new HeapReport(member, heap, measured + toMeasured, bound + toBound, retained, led, groups, tenured);
     }
 
     /** Returns the body of a request or an answer. */
@@ -43,6 +44,7 @@ public record HeapReport(
             for (String group : new TreeSet<>(groups)) {
                 out.writeUTF(group);
             }
+            out.writeLong(tenured);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -62,7 +64,9 @@ public record HeapReport(
             for (int left = in.readInt(); left > 0; left--) {
                 groups.add(in.readUTF());
             }
-            return new HeapReport(member, heap, measured, bound, retained, led, groups);
+            // The previous release sends no more.
+            long tenured = in.available() == 0 ? heap : in.readLong();
+            return new HeapReport(member, heap, measured, bound, retained, led, groups, tenured);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

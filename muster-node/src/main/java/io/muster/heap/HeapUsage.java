@@ -5,8 +5,9 @@ package io.muster.heap;
  * member therefore refuses nothing. See {@link HeapReport} for their meaning.
  *
  * @param evictable the part of {@code measured} that the services can evict
+ * @param tenured see {@link HeapMeter#tenured}
  */
-public record HeapUsage(long heap, long measured, long bound, long evictable) {
+public record HeapUsage(long heap, long measured, long bound, long evictable, long tenured) {
     /** The percentage above which the services evict. A problem is listed if they cannot get below it. */
     public static final int EVICTION = 70;
 
@@ -21,6 +22,14 @@ public record HeapUsage(long heap, long measured, long bound, long evictable) {
 
     /** The percentage at which the reserve for accepted work and for small writes ends. */
     public static final int RESERVE_END = 95;
+
+    /** The percentage of the old generation above which the services evict. The rest takes what is promoted. */
+    private static final int TENURED = 85;
+
+    /** Returns the bytes above which the services evict. With a full old generation, every collection is a full one. */
+    public long evictionMark() {
+        return Math.min(at(EVICTION), tenured / 100 * TENURED);
+    }
 
     /** Returns a percentage of the heap in bytes. */
     public long at(int percent) {

@@ -15,6 +15,13 @@ public final class JvmHeap implements HeapMeter {
     /** Kept because each look-up builds the list anew, and the event loop asks at every tick. */
     private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
 
+    private final long tenured = ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+            .mapToLong(pool -> pool.getUsage().getMax())
+            .filter(max -> max > 0)
+            .max()
+            .orElseGet(Runtime.getRuntime()::maxMemory);
+
     @Override
     public long max() {
         return Runtime.getRuntime().maxMemory();
@@ -46,23 +53,41 @@ public final class JvmHeap implements HeapMeter {
     }
 
     @Override
-    public void collect() {
-        long before = collections();
-        System.gc();
-        if (collections() != before) {
-            return;
+    public long tenured() {
+        return tenured;
+    }
+
+    @Override
+    public long collect() {
+        // These collectors never compact the whole heap, so only a count of the objects omits all garbage.
+        boolean counts = collectors.stream().anyMatch(each -> each.getName().matches("(ZGC|Shenandoah).*"));
+        List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
+        if (!counts
+                && !options.contains("-XX:+ExplicitGCInvokesConcurrent")
+                && !options.contains("-XX:+DisableExplicitGC")) {
+            System.gc();
+            return retained();
         }
-        // -XX:+DisableExplicitGC does not affect the diagnostic command.
         try {
-            ManagementFactory.getPlatformMBeanServer()
-                    .invoke(new ObjectName("com.sun.management:type=DiagnosticCommand"), "gcRun", null, null);
+            // The other collectors run a full collection for it, whatever the options say.
+            String histogram = (String) ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "gcClassHistogram",
+                            new Object[] {new String[0]},
+                            new String[] {String[].class.getName()});
+            // Its last line has the totals of objects and bytes.
+            String table = histogram.strip();
+            return counts ? Long.parseLong(table.substring(table.lastIndexOf(' ') + 1)) : retained();
         } catch (JMException e) {
             System.getLogger("io.muster.node")
                     .log(
                             Level.WARNING,
-                            "this JVM runs no garbage collection on request, so garbage counts as data and writes may"
-                                    + " be refused early: enable explicit collections",
+                            "this JVM cannot count its objects, so garbage counts as data and writes may be refused"
+                                    + " early: add the module jdk.management",
                             e);
+            System.gc();
+            return retained();
         }
     }
 }

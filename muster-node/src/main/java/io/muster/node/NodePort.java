@@ -76,8 +76,7 @@ record NodePort(
 
     @Override
     public boolean isUpgraded() {
-        return parts().filter(parts -> parts.context().peerAdmission().olderMember() == null)
-                .isPresent();
+        return parts().filter(parts -> parts.context().isUpgraded()).isPresent();
     }
 
     @Override

@@ -33,6 +33,7 @@ import io.muster.node.groups.StateFactory;
 import io.muster.node.groups.UnusedGroups;
 import io.muster.node.heap.HeapMonitor;
 import io.muster.node.heap.NodeTopology;
+import io.muster.node.heap.PauseAnnouncer;
 import io.muster.node.history.NodeHistory;
 import io.muster.node.history.Retention;
 import io.muster.node.loop.LoopInbox;
@@ -121,6 +122,7 @@ final class NodeWiring {
     private final Application application;
     private final Shared shared;
     private final NodeHealth health = new NodeHealth();
+
     private final KnownMembers knownMembers = new KnownMembers();
     private final CallLimiter admission;
     private final TickClock clock;
@@ -218,9 +220,19 @@ final class NodeWiring {
 
     private void watchLimits(NodeComponents parts, NodeSupervisor supervisor) {
         NodeLimits.watch(parts);
-        if (!config.client() && !config.membership().witness()) {
+        if (config.client()) {
+            return;
+        }
+        // A witness measures nothing, but must wait for a leader that does.
+        PauseAnnouncer announcer = new PauseAnnouncer(parts, shared.requests, clock);
+        if (!config.membership().witness()) {
             supervisor.watch(new HeapMonitor(
-                    config.node().id(), environment, shared.requests, new NodeTopology(parts), shared.metrics));
+                    config.node().id(),
+                    environment,
+                    shared.requests,
+                    new NodeTopology(parts),
+                    announcer,
+                    shared.metrics));
         }
     }
 
@@ -365,6 +377,7 @@ final class NodeWiring {
                     () -> log.stats().bytes(),
                     applyProgress);
             scheduler.identify(NodeKey.of(config.node().id()));
+            scheduler.respect(context.previousBuild());
             scheduler.holdTo(StorageKeys.explicitThresholds(config));
             return new Applier(
                     inbox.events(),

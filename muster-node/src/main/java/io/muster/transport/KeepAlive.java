@@ -18,6 +18,9 @@ final class KeepAlive {
     private long receivedAt;
     private long sentAt;
 
+    /** The end of the pause that the peer has announced. */
+    private long pausesUntil;
+
     /** The length of the large frame that is being received, or 0 if there is none. */
     private int frameBytes;
 
@@ -33,6 +36,7 @@ final class KeepAlive {
         this.pingNanos = table.config.timing().heartbeat().toNanos();
         this.receivedAt = table.now;
         this.sentAt = table.now;
+        this.pausesUntil = table.now;
     }
 
     long receivedAt() {
@@ -71,7 +75,7 @@ final class KeepAlive {
         if (!readingPaused && table.now - idleAt() >= 0) {
             return "nothing received for " + idleTimeout;
         }
-        boolean stalled = frameBytes > 0 && table.now - frameDeadline >= 0;
+        boolean stalled = frameBytes > 0 && table.now - frameDeadline >= 0 && table.now - pausesUntil >= 0;
         return stalled ? "a frame of " + frameBytes + " bytes has stalled" : null;
     }
 
@@ -87,7 +91,13 @@ final class KeepAlive {
 
     private long idleAt() {
         long silentSince = table.resumedAt - receivedAt > 0 ? table.resumedAt : receivedAt;
-        return silentSince + idleTimeout.toNanos();
+        long idleAt = silentSince + idleTimeout.toNanos();
+        return pausesUntil - idleAt > 0 ? pausesUntil : idleAt;
+    }
+
+    /** Postpones the timeouts until a monotonic time, because the peer has announced a pause. */
+    void expectSilence(long until) {
+        pausesUntil = until;
     }
 
     /**

@@ -305,6 +305,15 @@ public final class NioTransport implements Transport {
     }
 
     @Override
+    public void expectSilence(long peer, long until) {
+        owner.check();
+        table.all().stream()
+                .filter(link -> link.peer() != null && link.peer().key() == peer)
+                .forEach(link -> link.keepAlive().expectSilence(until));
+        table.wakeAt(table.now);
+    }
+
+    @Override
     public void wakeup() {
         woken = true;
         if (sleeping.get() && sleeping.compareAndSet(true, false)) {

@@ -111,4 +111,7 @@ public interface Transport extends AutoCloseable {
          */
         default void onIdentified(PeerAddress address, Hello who) {}
     }
+
+    /** Keeps the present connections to a peer open until a monotonic time, although it sends nothing. */
+    default void expectSilence(long peer, long until) {}
 }

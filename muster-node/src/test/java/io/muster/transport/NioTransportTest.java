@@ -162,6 +162,22 @@ class NioTransportTest {
         }
     }
 
+    @Test
+    void aPeerThatHasAnnouncedAPauseStaysConnectedUntilItsEnd() {
+        Member n1 = transports.start("n1");
+        n1.transport.peers(List.of(PeerAddress.of("n2", "127.0.0.1", 1)));
+        try (RawClient _ = RawClient.join(n1, RawClient.hello("n2", Hello.CONTROL, 1))) {
+            transports.until(() -> n1.transport.connected(NodeKey.of("n2")), "connected");
+            n1.transport.expectSilence(NodeKey.of("n2"), transports.now() + 20_000_000_000L);
+            for (int step = 1; step <= 55; step++) {
+                transports.pass(Duration.ofMillis(400));
+                transports.turns(3);
+                assertTrue(step >= 45 || n1.transport.connected(NodeKey.of("n2")), "step " + step);
+            }
+            assertEquals(1, n1.stats().disconnects(DisconnectReason.IDLE));
+        }
+    }
+
     /** A quiescent group relies on this time, so repeated pauses must not keep an isolated node ready. */
     @Test
     void aSilentPeerIsDetectedEvenIfTheLocalProcessPausesRepeatedly() {

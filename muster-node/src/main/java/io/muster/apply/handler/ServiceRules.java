@@ -27,6 +27,16 @@ public interface ServiceRules {
         return 0;
     }
 
+    /** Returns whether the group has reached the level to which the previous release raises it by itself. */
+    default boolean isAtFloor() {
+        return true;
+    }
+
+    /** Returns whether a command has a higher level than any that the group has applied. */
+    default boolean raisesLevel(byte[] command) {
+        return false;
+    }
+
     /** Returns whether {@link #isNewer} can be true, so that other groups need not decode their writes. */
     default boolean hasNewer() {
         return false;

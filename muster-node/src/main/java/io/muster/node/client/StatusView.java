@@ -66,11 +66,12 @@ public final class StatusView {
 
     /**
      * Returns the current term if this node is the leader and a quorum has confirmed it within the election timeout;
-     * otherwise 0.
+     * otherwise 0. After a pause that this node has announced, the quorum has an election timeout to confirm it again.
      */
     public long leadingTerm(PublishedStatus seen, long now) {
         boolean fresh = contactNanos(seen.status(), now)
-                < config.timing().electionTimeout().toNanos();
+                        < config.timing().electionTimeout().toNanos()
+                || failureDetector.isPausing(now);
         return fresh && node.phase() != Phase.HALTED && node.phase() != Phase.STOPPED ? seen.leadingTerm() : 0;
     }
 

@@ -6,7 +6,9 @@ import io.muster.heap.HeapMeter;
 import io.muster.heap.HeapReport;
 import io.muster.node.threads.NodeEnvironment;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +30,9 @@ final class HeapGauge {
     /** The time in which the bound lets the application fill the whole heap, unless collections show otherwise. */
     private static final long DRIFT_NANOS = TimeUnit.SECONDS.toNanos(100);
 
-    private record Measurement(long bytes, long counted, long written, long nanos) {}
-
     private final HeapBudget budget;
     private final HeapMeter meter;
-    private final NodeEnvironment environment;
-    private final LongConsumer pauses;
+    private final CollectionGate gate;
 
     // As in a HeapBudget.View, these omit what the budget counts.
     private long measured;
@@ -48,14 +47,17 @@ final class HeapGauge {
     private long countedAtMeasurement;
     private long paidUntil;
     private long gapUntil;
-    private boolean measuring;
-    private volatile @Nullable Measurement finished;
+    private CompletableFuture<?> measuring = CompletableFuture.completedFuture(0L);
+    private final AtomicReference<CollectionGate.@Nullable Measurement> finished = new AtomicReference<>();
 
-    HeapGauge(HeapBudget budget, NodeEnvironment environment, LongConsumer pauses) {
-        this.pauses = pauses;
+    HeapGauge(HeapBudget budget, NodeEnvironment environment, PauseAnnouncer announcer, LongConsumer pauses) {
         this.budget = budget;
         this.meter = budget.meter();
-        this.environment = environment;
+        this.gate = new CollectionGate(budget, environment, announcer, result -> {
+            pauses.accept(result.nanos());
+            finished.set(result);
+        });
+        budget.collectThrough(gate::collect);
         this.gapUntil = environment.nanoTime();
         this.paidUntil = gapUntil - SAVED_NANOS;
         this.sampledAt = gapUntil;
@@ -79,23 +81,22 @@ final class HeapGauge {
         sampledAt = now;
         measured = Math.min(measured, atMost + written);
         bound = Math.min(bound + drift, atMost);
-        return new HeapReport(self, meter.max(), measured, bound, retained, led, groups);
+        return new HeapReport(self, meter.max(), measured, bound, retained, led, groups, meter.tenured());
     }
 
     /** Takes over the result of a measurement, and returns whether one has ended since the last call. */
     boolean adoptResult(long now) {
-        Measurement last = finished;
+        CollectionGate.Measurement last = finished.getAndSet(null);
         if (last == null) {
             return false;
         }
-        finished = null;
-        measuring = false;
-        measured = last.bytes - last.counted;
-        bound = measured - last.written;
-        countedAtMeasurement = last.counted;
+
+        measured = last.bytes() - last.counted();
+        bound = measured - last.written();
+        countedAtMeasurement = last.counted();
         // A collection that could not wait leaves no debt, or the next deletion would go unnoticed for longer.
-        paidUntil = now + Math.clamp(paidUntil - now, -SAVED_NANOS, 0) + TIME_PARTS * last.nanos;
-        gapUntil = now + Math.max(GAP_NANOS_MIN, GAP_PAUSES * last.nanos);
+        paidUntil = now + Math.clamp(paidUntil - now, -SAVED_NANOS, 0) + TIME_PARTS * last.nanos();
+        gapUntil = now + Math.max(GAP_NANOS_MIN, GAP_PAUSES * last.nanos());
         return true;
     }
 
@@ -109,21 +110,10 @@ final class HeapGauge {
         return now - paidUntil >= 0 && now - gapUntil >= 0;
     }
 
-    /** Begins a full collection, unless one is running. */
+    /** Asks for a full collection, unless the result of the last one has yet to be adopted. */
     void measure() {
-        if (measuring) {
-            return;
+        if (measuring.isDone() && finished.get() == null) {
+            measuring = gate.request();
         }
-        measuring = true;
-        environment.runFileTask("muster-heap-meter", () -> {
-            long began = environment.nanoTime();
-            try {
-                meter.collect();
-            } finally {
-                long nanos = environment.nanoTime() - began;
-                pauses.accept(nanos);
-                finished = new Measurement(meter.retained(), budget.counted(), budget.written(), nanos);
-            }
-        });
     }
 }

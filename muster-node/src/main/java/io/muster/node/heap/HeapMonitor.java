@@ -38,8 +38,8 @@ public final class HeapMonitor {
     /** Replicated data below one part in this many of the heap is not what fills it. */
     private static final int NEGLIGIBLE_PARTS = 50;
 
-    /** The percentage from which a bound is worth a measurement, so that a problem is listed before any refusal. */
-    private static final int EARLY = 75;
+    /** The percentage above the mark of eviction from which a bound is worth a measurement. */
+    private static final int EARLY = 5;
 
     /** The percentage by which the services may grow unmeasured in a tight heap. Rows take more than they count. */
     private static final int GROWTH = 5;
@@ -99,7 +99,12 @@ public final class HeapMonitor {
 
     /** Creates the monitor of a member that stores state, and begins to answer its peers. */
     public HeapMonitor(
-            String self, NodeEnvironment environment, Requests requests, Topology topology, NodeMetrics metrics) {
+            String self,
+            NodeEnvironment environment,
+            Requests requests,
+            Topology topology,
+            PauseAnnouncer announcer,
+            NodeMetrics metrics) {
         this.self = self;
         this.budget = metrics.heapBudget();
         this.environment = environment;
@@ -110,7 +115,7 @@ public final class HeapMonitor {
         Telemetry telemetry = metrics.telemetry();
         telemetry.gauge("muster_heap_measurements", measurements::sum);
         telemetry.gauge("muster_heap_measurement_max_millis", () -> TimeUnit.NANOSECONDS.toMillis(longest.get()));
-        this.gauge = new HeapGauge(budget, environment, nanos -> {
+        this.gauge = new HeapGauge(budget, environment, announcer, nanos -> {
             measurements.increment();
             longest.accumulate(nanos);
         });
@@ -194,7 +199,7 @@ public final class HeapMonitor {
                 highest = (double) usage.measured() / usage.heap();
                 fullest = group;
             }
-            pressed |= usage.bound() >= usage.at(HeapUsage.EVICTION);
+            pressed |= usage.bound() >= usage.evictionMark();
             due |= informed && isDue(all.of(group), usage, now);
         }
         budget.publish(new HeapBudget.View(reports, fullest, tooSmall));
@@ -224,7 +229,7 @@ public final class HeapMonitor {
     private boolean isDue(List<HeapReport> members, HeapUsage usage, long now) {
         long lowest = members.stream().mapToLong(HeapReport::measured).min().orElseThrow();
         // Figures differ by the writes on their way, and those below the first mark decide nothing.
-        long equal = lowest + Math.max(usage.at(TOLERANCE), usage.at(HeapUsage.EVICTION) - usage.measured());
+        long equal = lowest + Math.max(usage.at(TOLERANCE), usage.evictionMark() - usage.measured());
         // Among the lowest, the pause of a follower delays the fewest calls.
         HeapReport chosen = members.stream()
                 .filter(each -> each.measured() <= equal)
@@ -240,7 +245,7 @@ public final class HeapMonitor {
         // Nothing counts the application's own objects, or what a bean has deleted.
         return gauge.hasTime(now)
                 && (tight
-                        || usage.bound() >= usage.at(EARLY)
+                        || usage.bound() >= usage.evictionMark() + usage.at(EARLY)
                         || members.stream().allMatch(each -> each.retained() >= usage.at(HeapUsage.DOUBTFUL)));
     }
 }

@@ -51,7 +51,14 @@ public record GroupContext(
                 isService() ? null : new SecretRenewal(state::state, term, environment.random(), commandSize);
         return new WriteRules(
                 WriteAdmission.of(state, gate, heap, keys, compatibility, caughtUp),
-                new EntryStamp(node.config(), HandlerTraits.of(handler).work(), gate, keys, secrets));
+                new EntryStamp(
+                        node.config(),
+                        HandlerTraits.of(handler).work(),
+                        gate,
+                        keys,
+                        state::state,
+                        node.previousBuild(),
+                        secrets));
     }
 
     private boolean isRollingOut() {

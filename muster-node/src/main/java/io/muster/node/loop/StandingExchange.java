@@ -166,6 +166,10 @@ final class StandingExchange {
     private void maybeHandOver(ReplicaStanding own) {
         // Keeps leadership during a release switch, which changes who serves. A transfer would lengthen its pause.
         boolean switches = group.state() instanceof ReleasedState released && released.isSwitching();
+        boolean slow = own.kind() == ReplicaStanding.Kind.SLOW || own.kind() == ReplicaStanding.Kind.BLOCKED;
+        if (slow && group.node().isPausing(group.environment().nanoTime())) {
+            return;
+        }
         if (own.kind() == ReplicaStanding.Kind.SLOW && !switches) {
             placement.yieldTo(status.get(), ReplicaStanding::leadsWell);
         }

@@ -173,7 +173,7 @@ public final class LeaderPlacement {
     boolean isUnfit(Status seen, long now) {
         // Acts after half an election timeout. After a whole one, the leader would step down without a successor.
         boolean hangs = stallDetector.lasts(seen, now) > election.toNanos() / 2 + 2 * node.toleranceNanos();
-        return hangs || node.config().membership().witness();
+        return (hangs && !node.isPausing(now)) || node.config().membership().witness();
     }
 
     /** Transfers leadership if a voter with a higher priority has been available for long enough. */

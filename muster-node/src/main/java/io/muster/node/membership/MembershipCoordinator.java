@@ -190,7 +190,11 @@ public final class MembershipCoordinator {
 
     private void put(AdminRequest adminRequest, Answer answer) {
         if (adminRequest.backupId() != 0) {
-            submit(Autopilot.firstBackupId(status.get().membership(), adminRequest.backupId()), answer);
+            if (node.previousBuild().mayReturn()) {
+                answer.accept(impossible("a group may still need the previous build"));
+            } else {
+                submit(Autopilot.firstBackupId(status.get().membership(), adminRequest.backupId()), answer);
+            }
             return;
         }
         if (adminRequest.changes().isEmpty()) {

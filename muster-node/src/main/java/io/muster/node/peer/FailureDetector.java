@@ -40,6 +40,7 @@ public final class FailureDetector {
     private static final class Contact {
         private volatile long heard = NEVER;
         private volatile boolean up;
+        private long pausesUntil = NEVER;
         private final RoundTripTime roundTrip = new RoundTripTime();
     }
 
@@ -49,6 +50,7 @@ public final class FailureDetector {
     private final long responsiveNanos;
     private final Transport transport;
     private volatile Map<Long, Contact> peers = Map.of();
+    private volatile long ownPauseUntil = NEVER;
 
     /**
      * Creates a failure detector for which no peer is reachable yet.
@@ -110,7 +112,9 @@ public final class FailureDetector {
             if (transport.connected(key)) {
                 long silence = transport.silenceNanos(key);
                 peer.heard = now - silence;
-                alive = silence < silenceMax;
+                alive = silence < silenceMax || (peer.pausesUntil != NEVER && now - peer.pausesUntil < 0);
+            } else {
+                peer.pausesUntil = NEVER;
             }
             if (peer.up != alive) {
                 peer.up = alive;
@@ -132,6 +136,23 @@ public final class FailureDetector {
      */
     public void tolerate(long nanos) {
         silenceMax = configuredSilence + nanos;
+    }
+
+    /** Records that a node, which may be this one, has announced a pause. It stays reachable while it is connected. */
+    @ConfinedTo("loop")
+    public void expectPause(long key, long until) {
+        Contact peer = peers.get(key);
+        if (key == self) {
+            ownPauseUntil = until;
+        } else if (peer != null) {
+            peer.pausesUntil = until;
+            transport.expectSilence(key, until);
+        }
+    }
+
+    /** Returns whether this node is about to pause, or has just paused. Its own timings then prove nothing. */
+    public boolean isPausing(long now) {
+        return ownPauseUntil != NEVER && now - ownPauseUntil < 0;
     }
 
     long tolerance() {

@@ -6,6 +6,7 @@ import io.muster.MusterException;
 import io.muster.node.clock.TickClock;
 import io.muster.node.telemetry.NodeHealth;
 import io.muster.node.telemetry.NodeMetrics;
+import io.muster.release.PreviousBuild;
 import io.muster.transport.Transport;
 import io.muster.wire.Call;
 import io.muster.wire.ClusterId;
@@ -34,6 +35,7 @@ public final class NodeContext implements NodePorts {
     private final NodeHealth health;
     private final NodeMetrics metrics;
     private final PeerAdmission peerAdmission;
+    private final PreviousBuild previousBuild = new PreviousBuild();
     private final ConnectedClients clients = new ConnectedClients();
 
     public NodeContext(
@@ -55,6 +57,16 @@ public final class NodeContext implements NodePorts {
         this.health = health;
         this.metrics = metrics;
         this.peerAdmission = peerAdmission;
+    }
+
+    @Override
+    public boolean isPausing(long now) {
+        return failureDetector.isPausing(now);
+    }
+
+    @Override
+    public PreviousBuild previousBuild() {
+        return previousBuild;
     }
 
     public NodeHealth health() {

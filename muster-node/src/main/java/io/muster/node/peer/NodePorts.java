@@ -4,6 +4,7 @@ import io.muster.CommandId;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.node.telemetry.NodeMetrics;
+import io.muster.release.PreviousBuild;
 import io.muster.wire.Call;
 import java.util.UUID;
 import java.util.function.LongSupplier;
@@ -78,7 +79,20 @@ public interface NodePorts {
     @Nullable
     MusterException full(@Nullable CommandId id, LongSupplier underway);
 
+    /** Returns whether this node has announced a pause that has not ended, or has just ended. */
+    default boolean isPausing(long now) {
+        return false;
+    }
+
     NodeMetrics metrics();
+
+    /** Returns whether the previous build may have to read this node's data. Thread-safe. */
+    PreviousBuild previousBuild();
+
+    /** Returns whether this node may store what the previous release of Muster cannot read. Thread-safe. */
+    default boolean isUpgraded() {
+        return peerAdmission().olderMember() == null && !previousBuild().mayReturn();
+    }
 
     /** Returns the clients that are connected to this member. */
     default ConnectedClients clients() {

@@ -6,6 +6,7 @@ import io.muster.node.state.ReleaseView;
 import io.muster.question.Asked;
 import io.muster.release.CodeOutline;
 import io.muster.release.LocalRelease;
+import io.muster.wire.FormatNumber;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -48,6 +49,7 @@ final class ActiveOutline {
     private final @Nullable CodeOutline own;
     private final Map<Long, Asked<byte[]>> answers = new TreeMap<>();
     private long asked;
+    private volatile int format;
     private volatile Known known = new Known(0);
 
     ActiveOutline(ReleasedGroup group, OutlineFile file) {
@@ -55,11 +57,18 @@ final class ActiveOutline {
         this.file = file;
         byte[] encoded = file.get(group.id(), OutlineFile.LAST_BUILD);
         this.own = encoded == null ? null : CodeOutline.decode(encoded);
+        this.format = file.format(group.id());
     }
 
     /** On a standby, loads or requests the active release's outline and compares it, unless that is done already. */
     void step(ReleaseView view, Runnable wake) {
         long active = view.ledger().active();
+        if (format != FormatNumber.CURRENT
+                && (view.runsActiveRelease() ? active != 0 : group.state().isNew())) {
+            format = FormatNumber.CURRENT;
+            file.putFormat(group.id(), format);
+            file.save();
+        }
         file.onActive(group.id(), active);
         if (asked != active) {
             asked = active;
@@ -110,6 +119,11 @@ final class ActiveOutline {
                 mine.conflictWith(active, true),
                 mine.conflictWith(active, false),
                 mine.keepingFrom(active));
+    }
+
+    /** Returns whether the active release runs a version of Muster that cannot be a member beside this one. */
+    boolean isTooOldToRoll() {
+        return format < FormatNumber.PREVIOUS;
     }
 
     /** Returns whether the outline of the active release has been compared, or no reachable member has it. */

@@ -10,15 +10,18 @@ import io.muster.log.LogDevice;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.release.CodeOutline;
+import io.muster.wire.FormatNumber;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -36,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The entry with the negated number of a release holds its label in UTF-8, instead of an outline. The entry with
  * that number plus 2^48 holds the fingerprint of a release that has no label, and the process that
  * recorded it, as two int64. Earlier versions have also written an empty entry with that number plus 2^49. The entry
- * 2^50 + 1 holds the name of the group in UTF-8.
+ * 2^50 + 1 holds the name of the group in UTF-8. The entry 2^50 + 2 has one byte: the {@link FormatNumber} of the last
+ * build that has run the active release on this node, or 0 for any number below 7.
  *
  * <p>A missing or damaged file counts as empty, and the earlier builds are then unknown.
  */
@@ -50,6 +54,10 @@ public final class OutlineFile {
     private static final int OUTLINES_MAX = 24;
     private static final long FINGERPRINT = 1L << 48;
     private static final long GROUP_NAME = (1L << 50) + 1;
+    private static final long FORMAT = GROUP_NAME + 1;
+
+    /** The format number of the release that has begun to record the names of groups. */
+    private static final int FORMAT_WITH_NAMES = 7;
 
     private static final class Group {
         private final SequencedMap<Long, byte[]> outlines = new LinkedHashMap<>();
@@ -58,6 +66,9 @@ public final class OutlineFile {
 
     private final LogDevice files;
     private final Map<Integer, Group> groups = new TreeMap<>();
+    /** The groups whose names the file had at the start. */
+    private final Set<Integer> named = new HashSet<>();
+
     private byte[] stored = {};
 
     /** Reads the file of a node whose storage has just been opened. */
@@ -66,6 +77,7 @@ public final class OutlineFile {
         if (files.exists(NAME)) {
             read();
         }
+        groups.keySet().stream().filter(group -> name(group) != null).forEach(named::add);
     }
 
     private void read() {
@@ -130,6 +142,22 @@ public final class OutlineFile {
         put(group, GROUP_NAME, name.getBytes(StandardCharsets.UTF_8));
     }
 
+    /**
+     * Returns the format number of the last build that has run the active release on this node. The answer is recorded,
+     * because this start removes the evidence for it.
+     */
+    int format(int group) {
+        byte[] known = get(group, FORMAT);
+        int format = known != null ? known[0] : named.contains(group) ? FORMAT_WITH_NAMES : 0;
+        putFormat(group, format);
+        return format;
+    }
+
+    /** Records the result of {@link #format}, which is durable after the next {@link #save}. */
+    synchronized void putFormat(int group, int format) {
+        of(group).outlines.put(FORMAT, new byte[] {(byte) format});
+    }
+
     /** Returns the test of whether this node's build applies a named write as a release did. */
     public Predicate<String> appliesLike(int group, long release) {
         byte[] own = get(group, LAST_BUILD);
@@ -182,7 +210,7 @@ public final class OutlineFile {
         if (known.outlines.size() > OUTLINES_MAX) {
             known.outlines.keySet().stream()
                     .filter(each -> Math.abs(each) % FINGERPRINT != known.active && each != LAST_BUILD)
-                    .filter(each -> each != GROUP_NAME)
+                    .filter(each -> each != GROUP_NAME && each != FORMAT)
                     .findFirst()
                     .ifPresent(known.outlines::remove);
         }

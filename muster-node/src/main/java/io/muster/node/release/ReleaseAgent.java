@@ -58,6 +58,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private final KeyFetch keyFetch;
     private final ReleaseHealth health;
     private final ReleaseLog log;
+    private final ReplayNeed replayNeed;
     private final ReplayConsent consent = new ReplayConsent();
     private final Repeater repeater;
     private final AtomicBoolean started = new AtomicBoolean();
@@ -102,6 +103,8 @@ final class ReleaseAgent implements ReleasedState.Observer {
         this.firstState = new FirstStateDonor(group, process);
 
         this.health = new ReleaseHealth(group, activation::obstacle, outline, replay, labels);
+        this.replayNeed = new ReplayNeed(group, outlines.active(group.id()) == group.own());
+        group.node().previousBuild().watch(group.name(), replayNeed::mayAsk);
         this.log = new ReleaseLog(group, health, labels);
         this.repeater = group.host().system().repeater("muster-release-" + group.name());
         this.changedAt = group.now();
@@ -215,6 +218,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         log.update(view);
         keys.update(view);
         keyFetch.step(view, this::wake);
+        replayNeed.step(view, this::wake);
         if (group.state().isReplaying() || view.members().member(group.node().self()) == null) {
             return true;
         }
@@ -325,6 +329,12 @@ final class ReleaseAgent implements ReleasedState.Observer {
         if (!view.announced() || !health.maySeal(view) || (health.awaitsApproval(view) != null && !areReplicasGone())) {
             return;
         }
+        // After a start of all nodes, the other groups need a moment to show that nothing stands against omissions.
+        if (!keeping(view).equals(outline.keeping(view))
+                && group.keepsFields(view)
+                && group.now() - changedAt < ABSENCE_NANOS) {
+            return;
+        }
         if (!areReplicasGone() && !areKeysStored(view)) {
             return;
         }
@@ -341,9 +351,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
             return FieldKeeping.NONE;
         }
         FieldKeeping omitting = outline.keeping(view);
-        return omitting.omitted().isEmpty() || group.node().peerAdmission().olderMember() == null
-                ? omitting
-                : FieldKeeping.ALL;
+        return omitting.omitted().isEmpty() || group.node().isUpgraded() ? omitting : FieldKeeping.ALL;
     }
 
     private boolean areKeysStored(ReleaseView view) {

@@ -138,8 +138,8 @@ public final class ReleaseCommands {
             List<Payload> base = replayed.base();
             if (base == null) {
                 throw refused("the replay would contradict what callers were told, with " + String.join(", ", losses)
-                        + ". Start the previous build on one node, or run 'muster release accept-loss' on this node"
-                        + " and repeat this command");
+                        + ". " + agent.health().previousBuildRemedy()
+                        + ". Alternatively, run 'muster release accept-loss' on this node and repeat this command");
             }
             agent.donor().offer(pending.seal(), base);
             await(

@@ -305,8 +305,16 @@ final class ReleaseHealth {
                 + " waits for a node of release " + labels.describe(ledger.active())
                 + ", because no snapshot here or on a reachable member covers its writes up to index "
                 + pending.lastCommand() + (reason == null ? "" : ", and " + reason)
-                + ". Start the previous build on one node, as 'kubectl rollout undo' does, with more heap if it"
-                + " ran out. 'muster release force' shows what a replay with the new code would lose";
+                + ". " + previousBuildRemedy()
+                + ". 'muster release force' shows what a replay with the new code would lose";
+    }
+
+    /** Tells the operator how to let the previous build save its last writes. */
+    String previousBuildRemedy() {
+        return outline.isTooOldToRoll()
+                ? "Start the previous build on all nodes, because its Muster cannot run beside this one. Then stop"
+                        + " all nodes gracefully, and start this build again"
+                : "Start the previous build on one node, as 'kubectl rollout undo' does, with more heap if it ran out";
     }
 
     private String failedTrial(long release, String node, String problem) {

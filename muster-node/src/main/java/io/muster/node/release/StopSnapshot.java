@@ -22,7 +22,7 @@ final class StopSnapshot {
     /** Takes the snapshot and writes the {@link StopRecord}, or gives up at the monotonic time {@code deadline}. */
     static void take(ReleasedGroup group, LogDevice files, long directoryId, long deadline) {
         SnapshotMark mark = group.state().markAtStop();
-        if (mark == null) {
+        if (mark == null || group.state().isKeptFor(group.node().previousBuild())) {
             return;
         }
         ReleaseView view = group.view();

@@ -8,6 +8,7 @@ import io.muster.ReadTimeoutException;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.WriteFailedException;
 import io.muster.apply.entry.Applied;
+import io.muster.apply.handler.HandlerTraits;
 import io.muster.apply.keys.IdempotencyKeys;
 import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.ComparedState;
@@ -24,6 +25,7 @@ import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import io.muster.release.LocalRelease;
+import io.muster.release.PreviousBuild;
 import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
@@ -573,5 +575,13 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     String group() {
         return group;
+    }
+
+    /** Returns whether this group must store no command and no snapshot now. Any thread may call this method. */
+    public boolean isKeptFor(PreviousBuild previous) {
+        boolean atFloor = group().startsWith("muster-")
+                ? HandlerTraits.of(handler()).service().isAtFloor()
+                : state().isAtFloor();
+        return !atFloor && previous.mayReturn();
     }
 }

@@ -124,6 +124,11 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         return activeProcess;
     }
 
+    /** Returns whether this process has begun with a log that had at most the initial members. */
+    public boolean isNew() {
+        return stored.index() <= 1;
+    }
+
     /** Returns whether entries that were in the log at the start have yet to be applied or replaced. */
     public boolean isReplaying() {
         return applied() < stored.index() && term() <= stored.term();

@@ -14,6 +14,7 @@ import io.muster.node.snapshots.SnapshotWorker;
 import io.muster.node.telemetry.NodeMetrics;
 import io.muster.raft.Entry;
 import io.muster.raft.SnapshotMark;
+import io.muster.release.PreviousBuild;
 import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.snapshot.SnapshotWriter;
@@ -139,6 +140,7 @@ public final class SnapshotScheduler {
 
     private final SnapshotStore store;
     private long self;
+    private PreviousBuild previousBuild = new PreviousBuild();
     private Set<ConfigKey<?>> explicit = Set.of();
     private final MusterConfig.Snapshots config;
     private final Mailbox<SnapshotTask> snapshotWorker;
@@ -189,6 +191,11 @@ public final class SnapshotScheduler {
     /** Sets this node's key, which decides its {@link SnapshotPhase}. Call it before the applier starts. */
     public void identify(long key) {
         self = key;
+    }
+
+    /** Leaves out the snapshots that the previous build might have to read. Call it before the applier starts. */
+    public void respect(PreviousBuild build) {
+        previousBuild = build;
     }
 
     /** Names the thresholds that are set, and thus never postponed. Call it before the applier starts. */
@@ -331,7 +338,8 @@ public final class SnapshotScheduler {
                 } else {
                     waits = true;
                 }
-            } else if (due.idle.isWanted(due.state, due.progress.size, due.bytes)) {
+            } else if (due.idle.isWanted(due.state, due.progress.size, due.bytes)
+                    && !due.state.isKeptFor(previousBuild)) {
                 waits = true;
                 freeSlots -= freeSlots > 0 && saveIdle(each.getKey(), due, now) ? 1 : 0;
             } else if (due.entries == 0 && overdue && tail != null) {
@@ -463,6 +471,7 @@ public final class SnapshotScheduler {
     /** Captures the state and starts to write it, unless {@code givenUp} is true after the capture. */
     private void take(int group, Due due, long now, BooleanSupplier givenUp) {
         boolean skipped = due.state.unsavable() != null
+                || due.state.isKeptFor(previousBuild)
                 || (due.state instanceof ReleasedState released && released.defersSnapshot());
         long written = logged.getAsLong();
         StateWriter frozen = null;

@@ -13,6 +13,7 @@ import io.muster.duty.ConfinedTo;
 import io.muster.node.call.UnknownCommandException;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerRegistry;
+import io.muster.node.state.GroupStateMachine;
 import io.muster.raft.Payload;
 import io.muster.release.ApplicationBuild;
 import io.muster.spi.CommandHandler;
@@ -51,6 +52,22 @@ public record CommandCompatibility(
                 .orElse(null);
         String older = command == null ? null : node.peerAdmission().olderMember();
         return command == null || older == null ? null : lacks(older, handler.describe(command), id);
+    }
+
+    /** Returns the exception that makes a command wait because the previous build may not know it, or null. */
+    @Nullable
+    MusterException refusalOfPreviousBuild(GroupStateMachine state, @Nullable CommandId id, Payload envelope) {
+        String asking = node.previousBuild().askedBy();
+        ServiceRules service = HandlerTraits.of(handler).service();
+        return asking != null
+                        && (state.isKeptFor(node.previousBuild())
+                                || WriteAdmission.commandsOf(envelope).stream().anyMatch(service::raisesLevel))
+                ? new NotReadyException(
+                        Phase.RUNNING,
+                        "the previous build might be unable to read this write, and group " + asking
+                                + " may still need that build: 'muster release status' says what it waits for",
+                        id)
+                : null;
     }
 
     /** Returns the exception that refuses a write which a member of a group without releases may lack, or null. */

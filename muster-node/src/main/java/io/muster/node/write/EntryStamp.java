@@ -1,11 +1,14 @@
 package io.muster.node.write;
 
 import io.muster.MusterConfig;
+import io.muster.apply.ReplicatedState;
 import io.muster.apply.entry.Envelope;
 import io.muster.apply.handler.WorkSource;
 import io.muster.config.RuntimeKeys;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.WriteGate;
+import io.muster.release.PreviousBuild;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +23,16 @@ public record EntryStamp(
         WorkSource work,
         WriteGate gate,
         KeyAdmission keys,
+        Supplier<ReplicatedState> state,
+        PreviousBuild previousBuild,
         @Nullable SecretRenewal secrets) {
 
     /** Returns a COMMAND envelope with its marks. */
     public byte[] mark(byte[] envelope) {
-        keys.mark(envelope);
+        keys.mark(envelope, this::mayMarkReceipts);
         // Without the mark, apply follows the rules of earlier versions, and drops large events.
-        if (work.hasChangeStreams() || work.rollsBackJson()) {
+        if ((work.hasChangeStreams() || work.rollsBackJson())
+                && (state.get().keepsEvents() || !previousBuild.mayReturn())) {
             Envelope.markKeepingEvents(envelope);
         }
         return secrets == null ? envelope : secrets.addTo(envelope);
@@ -39,6 +45,12 @@ public record EntryStamp(
 
     /** Returns a SESSION envelope that makes old results of idempotency keys shrink, or null if none should. */
     public byte @Nullable [] shrinking() {
-        return RuntimeKeys.evictsKeys(config) || gate.whyWritesWait() != null ? null : keys.shrinking();
+        return RuntimeKeys.evictsKeys(config) || gate.whyWritesWait() != null || !mayMarkReceipts()
+                ? null
+                : keys.shrinking();
+    }
+
+    private boolean mayMarkReceipts() {
+        return state.get().keys().supportsReceipts() || !previousBuild.mayReturn();
     }
 }

@@ -136,8 +136,11 @@ public final class KeyAdmission {
                 : null;
     }
 
-    /** Marks whether the key of an envelope may displace another, may shrink later, and makes old results shrink. */
-    void mark(byte[] envelope) {
+    /**
+     * Marks whether the key of an envelope may displace another. If {@code receipts} allows it, also marks whether its
+     * result may shrink later, and whether it makes old results shrink.
+     */
+    void mark(byte[] envelope, BooleanSupplier receipts) {
         Envelope.Key key = Envelope.keyOf(Payload.wrap(envelope));
         if (key == null) {
             return;
@@ -147,10 +150,13 @@ public final class KeyAdmission {
         if (key.max() == Envelope.Key.NO_EVICTION || (usage.weight() >= weightMax && !budget.isReached(now))) {
             Envelope.markGrowing(envelope);
         }
-        if (Envelope.needsResult(envelope)) {
+        if (Envelope.needsResult(envelope) && receipts.getAsBoolean()) {
             Envelope.markPinned(envelope);
         }
-        if (usage.hasOldResult(now, key.windowMillis()) && budget.shrinks(now) && shrinks(key)) {
+        if (usage.hasOldResult(now, key.windowMillis())
+                && budget.shrinks(now)
+                && shrinks(key)
+                && receipts.getAsBoolean()) {
             Envelope.markShrinking(envelope);
         }
     }

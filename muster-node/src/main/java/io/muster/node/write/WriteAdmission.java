@@ -56,6 +56,7 @@ public record WriteAdmission(List<Check> checks, WriteGate gate, CommandCompatib
         // A stored key answers its write without running it. A refusal would deny a write that has been applied.
         List<Check> checks = List.of(
                 (id, _) -> state.refusalInDispute(id),
+                (id, envelope) -> compatibility.refusalOfPreviousBuild(state, id, envelope),
                 except(keys::isStored, repeats),
                 once(caughtUp, except(keys::isRepetition, (id, envelope) -> refusalOfBacklog(work, id, envelope))),
                 once(caughtUp, except(keys::isRepetition, heap::refusal)),

@@ -23,7 +23,7 @@ class HeapAdmissionTest {
     private final HeapAdmission admission = new HeapAdmission(GROUP, new Numbered(), budget, () -> 0);
 
     private void report(long measured, long bound) {
-        HeapReport report = new HeapReport("n1", 1000, measured, bound, measured, 0, Set.of(GROUP));
+        HeapReport report = new HeapReport("n1", 1000, measured, bound, measured, 0, Set.of(GROUP), 1000);
         budget.publish(new HeapBudget.View(List.of(report), GROUP, false));
     }
 

@@ -121,7 +121,7 @@ class KeyBudgetTest {
     private void apply(ReplicatedState small, KeyAdmission admission, String key, int max) {
         byte[] envelope =
                 Envelope.command(new CommandId(7, small.applied()), 0, new Envelope.Key(key, WINDOW, max), new byte[1]);
-        admission.mark(envelope);
+        admission.mark(envelope, () -> true);
         small.apply(new Entry(small.applied() + 1, 1, EntryKind.COMMAND, Envelope.stamp(envelope, now)));
     }
 
@@ -137,7 +137,7 @@ class KeyBudgetTest {
         if (admission.refusal(null, Payload.wrap(envelope)) != null) {
             return false;
         }
-        admission.mark(envelope);
+        admission.mark(envelope, () -> true);
         state.apply(new Entry(state.applied() + 1, 1, EntryKind.COMMAND, Envelope.stamp(envelope, now)));
         return true;
     }

@@ -103,9 +103,14 @@ public final class ServiceState<C, R> implements HandlerTraits.Provider, Service
         return (int) Math.max(1, publishedLevel);
     }
 
-    /** Returns whether this replica has reached the floor. Any thread may call it. */
-    boolean isAtFloor() {
+    @Override
+    public boolean isAtFloor() {
         return appliedLevel() >= logic.floor();
+    }
+
+    @Override
+    public boolean raisesLevel(byte[] command) {
+        return (number(command) & 0x7f) > appliedLevel();
     }
 
     @Override

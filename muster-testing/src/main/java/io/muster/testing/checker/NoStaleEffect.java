@@ -61,6 +61,7 @@ final class NoStaleEffect extends Checker {
             case Input.PeerReachable _ -> true;
             case Input.PeerSilent _ -> true;
             case Input.StoodStill _ -> true;
+            case Input.PauseAnnounced _ -> true;
             case Input.Disowned _ -> true;
         };
         if (!present) {

@@ -38,5 +38,7 @@ final class SimHeap implements HeapMeter {
     }
 
     @Override
-    public void collect() {}
+    public long collect() {
+        return used();
+    }
 }

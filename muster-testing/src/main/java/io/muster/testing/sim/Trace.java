@@ -109,6 +109,7 @@ public final class Trace {
             case Input.PeerSilent _ -> 14;
             case Input.StoodStill _ -> 15;
             case Input.Disowned _ -> 16;
+            case Input.PauseAnnounced _ -> 17;
         };
     }
 

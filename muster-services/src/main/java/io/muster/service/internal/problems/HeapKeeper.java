@@ -54,7 +54,7 @@ public final class HeapKeeper implements ProblemSource {
             return Driver.IDLE;
         }
         // Data that has come or gone while the holders were read must not count as an excess.
-        long excess = Math.min(before.measured(), usage.measured()) - usage.at(HeapUsage.EVICTION);
+        long excess = Math.min(before.measured(), usage.measured()) - usage.evictionMark();
         if (excess > 0) {
             Evictable.free(holders, excess + usage.at(1));
         }
