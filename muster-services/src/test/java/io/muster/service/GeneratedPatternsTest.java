@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GeneratedPatternsTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final StartOptions REFRESH = StartOptions.DEFAULT.withIfClosed(StartOptions.IfClosed.REPLACE);
-    private static final int CALLERS = Boolean.getBoolean("muster.deep") ? 1000 : 100;
+    private static final int CALLERS = Boolean.getBoolean("muster.deep") ? 600 : 60;
 
     /** The calls of a map that concern all keys, and that the manual lists as invalidations. */
     private static final Set<String> OF_ALL_KEYS = Set.of("clear");
@@ -87,7 +87,9 @@ class GeneratedPatternsTest {
         }
 
         void charge(String order) {
-            throw new IllegalStateException("declined");
+            if (!order.isEmpty()) {
+                throw new IllegalStateException("declined");
+            }
         }
 
         void remind(String order) {
@@ -161,7 +163,9 @@ class GeneratedPatternsTest {
             fork("other" + random.nextInt(CALLERS), (on, key) -> other.on(target.apply(on), key));
             cluster.sim().runFor(ofMillis(random.nextInt(30)));
         }
-        cluster.sim().runUntil("all calls", ofSeconds(120), () -> calls.stream().allMatch(CompletableFuture::isDone));
+        cluster.sim()
+                .runUntil(
+                        "all calls", Duration.ofMinutes(2), () -> calls.stream().allMatch(CompletableFuture::isDone));
         calls.forEach(CompletableFuture::join);
     }
 

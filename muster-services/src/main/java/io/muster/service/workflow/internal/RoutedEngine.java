@@ -117,6 +117,11 @@ final class RoutedEngine implements WorkflowEngine {
     }
 
     @Override
+    public Optional<String> outage() {
+        return external.outage();
+    }
+
+    @Override
     public void replayLocally(OpenWork.Listener listener) {
         builtIn.replayLocally(listener);
     }
