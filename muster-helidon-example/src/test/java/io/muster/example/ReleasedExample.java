@@ -57,7 +57,9 @@ final class ReleasedExample {
 
     /** The old modules have the same version as the new ones, so they must never be installed. */
     private static List<String> maven() {
-        List<String> command = new ArrayList<>(List.of("mvn", "-B", "-Pquick", "-pl", MODULE, "-am", "package"));
+        // The first releases lack the profile.
+        List<String> command =
+                new ArrayList<>(List.of("mvn", "-B", "-Pquick", "-DskipTests", "-pl", MODULE, "-am", "package"));
         // Failsafe sets this property to the repository of the running build.
         String repository = System.getProperty("localRepository");
         if (repository != null) {

@@ -233,7 +233,7 @@ public final class HeapBudget {
 
     /**
      * Returns the figures for people. Below the first mark, nothing may have been measured, so they show at least what
-     * the last collections have left.
+     * the last collections have left. More than that mark shows only once it is measured, because it may be garbage.
      */
     public HeapUsage shown() {
         View known = view;
@@ -246,7 +246,12 @@ public final class HeapBudget {
         long retained = reports.stream().mapToLong(HeapReport::retained).min().orElseThrow();
         return usage.measured() >= usage.evictionMark() || retained <= usage.measured()
                 ? usage
-                : new HeapUsage(usage.heap(), retained, usage.bound(), usage.evictable(), usage.tenured());
+                : new HeapUsage(
+                        usage.heap(),
+                        Math.min(retained, usage.evictionMark()),
+                        usage.bound(),
+                        usage.evictable(),
+                        usage.tenured());
     }
 
     /** Returns whether some group refuses growth. */

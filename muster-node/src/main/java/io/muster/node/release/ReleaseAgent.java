@@ -73,6 +73,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private long activePeerSeenAt;
     private long steppedAt;
     private long changedAt;
+    private long unannouncedAt;
 
     /**
      * Creates an agent that starts with {@link #start}, or when the log has a release entry.
@@ -110,6 +111,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         this.changedAt = group.now();
         this.activePeerSeenAt = changedAt - ABSENCE_NANOS;
         this.steppedAt = changedAt;
+        this.unannouncedAt = changedAt;
     }
 
     ReleasedGroup group() {
@@ -211,7 +213,8 @@ final class ReleaseAgent implements ReleasedState.Observer {
         Switch pending = ledger.pending();
         observe(ledger);
         observeReplicas();
-        if (health.needsTrial(view) && outline.isSettled(view)) {
+        unannouncedAt = view.announced() ? unannouncedAt : group.now();
+        if (health.needsTrial(view) && isKeepingSettled(view)) {
             group.room().update(view, keeping(view));
         }
         health.update(view, pending == null ? 0 : group.now() - changedAt);
@@ -329,10 +332,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         if (!view.announced() || !health.maySeal(view) || (health.awaitsApproval(view) != null && !areReplicasGone())) {
             return;
         }
-        // After a start of all nodes, the other groups need a moment to show that nothing stands against omissions.
-        if (!keeping(view).equals(outline.keeping(view))
-                && group.keepsFields(view)
-                && group.now() - changedAt < ABSENCE_NANOS) {
+        if (!isKeepingSettled(view)) {
             return;
         }
         if (!areReplicasGone() && !areKeysStored(view)) {
@@ -352,6 +352,14 @@ final class ReleaseAgent implements ReleasedState.Observer {
         }
         FieldKeeping omitting = outline.keeping(view);
         return omitting.omitted().isEmpty() || group.node().isUpgraded() ? omitting : FieldKeeping.ALL;
+    }
+
+    /** After a start, the members and the other groups need a moment to show that a switch may omit values. */
+    private boolean isKeepingSettled(ReleaseView view) {
+        return outline.isSettled(view)
+                && (!group.keepsFields(view)
+                        || keeping(view).equals(outline.keeping(view))
+                        || group.now() - unannouncedAt >= ABSENCE_NANOS);
     }
 
     private boolean areKeysStored(ReleaseView view) {
