@@ -57,7 +57,7 @@ class HandlerWrappersTest {
     void noWrapperLosesAnAbility() throws ReflectiveOperationException {
         List<Class<?>> wrappers = wrappers();
         assertTrue(wrappers.size() >= 3, wrappers::toString);
-        List<String> lost = new ArrayList<>();
+        List<String> lost = new ArrayList<>(lostBy(new ForwardingHandler(handler) {}));
         for (Class<?> type : wrappers) {
             assertTrue(ForwardingHandler.class.isAssignableFrom(type), type + " must extend ForwardingHandler");
             Constructor<?> constructor = type.getDeclaredConstructors()[0];
