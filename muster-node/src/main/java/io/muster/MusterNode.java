@@ -194,7 +194,8 @@ public final class MusterNode implements AutoCloseable {
 
     /**
      * Returns whether this node is the leader of its first group. This requires recent confirmed contact with a quorum:
-     * a leader that has lost its majority returns false within one election timeout.
+     * a leader that has lost its majority returns false within one election timeout. A garbage collection that this
+     * node has forced does not count if a majority waits for its end.
      *
      * @return true if this node is the leader
      */

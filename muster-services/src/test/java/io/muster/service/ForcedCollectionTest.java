@@ -11,11 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.MusterNode;
 import io.muster.internal.NodeInternals;
 import io.muster.service.job.JobOptions;
+import io.muster.service.workflow.WorkflowHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,15 @@ class ForcedCollectionTest {
             on.node().host().sleep(ofSeconds(90));
             finished++;
         }
+
+        void load(String leader) {
+            on.collections().map("m", String.class, String.class).computeIfAbsent("k", key -> {
+                attempts.add(key);
+                measure(leader);
+                assertDoesNotThrow(() -> on.node().host().sleep(ofMillis(200)));
+                return "v";
+            });
+        }
     }
 
     private void start(long seed) {
@@ -61,7 +72,8 @@ class ForcedCollectionTest {
                         "3s",
                         "muster.heartbeat-interval",
                         "300ms"),
-                on -> on.jobs().register(new Work(on), "run", JobOptions.DEFAULT),
+                on -> List.of("run", "load")
+                        .forEach(method -> on.jobs().register(new Work(on), method, JobOptions.DEFAULT)),
                 Service.WORKFLOWS,
                 Service.COLLECTIONS);
         cluster.sim().runFor(ofSeconds(20));
@@ -128,6 +140,20 @@ class ForcedCollectionTest {
     }
 
     @Test
+    void computeIfAbsentInAJobOutlastsAPauseBeyondTheTimeoutOfAWrite() throws Exception {
+        start(1);
+        pause = ofSeconds(11);
+        String leader = cluster.sim().leader("muster-data");
+        String shard = cluster.other(leader);
+        IntStream.range(0, 3)
+                .mapToObj(number -> "muster-shard-" + number)
+                .forEach(group -> cluster.on(shard).node().administration().transfer(group, shard, ofSeconds(10)));
+        WorkflowHandle<Void> job = cluster.on(shard).jobs().enqueue(Work::load, leader);
+        job.join(ofSeconds(40));
+        assertEquals(List.of(1, 1), List.of(collections.size(), attempts.size()));
+    }
+
+    @Test
     void callersShareOneAndLeaveTwiceItsTimeBeforeTheNext() {
         start(1);
         List.of("n2", "n2", "n2").forEach(this::measure);
@@ -151,5 +177,17 @@ class ForcedCollectionTest {
         long term = other.glance(group).term();
         cluster.sim().runFor(ofSeconds(20));
         assertNotEquals(term, other.glance(group).term());
+    }
+
+    @Test
+    void aLeaderThatNoMajorityHasHeardDoesNotLeadAfterItsPause() {
+        start(1);
+        String group = "muster-shard-0";
+        String leader = cluster.sim().leader(group);
+        cluster.sim().partition(leader);
+        measure(leader);
+        cluster.sim().runFor(pause.plusSeconds(1));
+        assertEquals(1, collections.size());
+        assertFalse(cluster.on(leader).node().isLeader(group));
     }
 }

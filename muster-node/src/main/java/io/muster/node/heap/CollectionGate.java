@@ -65,7 +65,12 @@ final class CollectionGate {
         CompletableFuture<?> before = last;
         next = result;
         last = result;
-        var _ = before.whenComplete((_, _) -> environment.runBlocking("muster-heap-meter", () -> run(result)));
+        var _ = before.handle((_, _) -> true)
+                .thenRun(() -> environment.runBlocking("muster-heap-meter", () -> run(result)))
+                .exceptionally(_ -> {
+                    abandon(result);
+                    return null;
+                });
         return result;
     }
 
@@ -83,31 +88,47 @@ final class CollectionGate {
 
     private void run(CompletableFuture<Long> result) {
         try {
-            long gap = opensAt - environment.nanoTime();
-            if (gap > 0) {
-                environment.sleep(gap);
-            }
-            Duration atMost = PAUSE_FOR_A_GIB.multipliedBy(1 + (budget.meter().used() >> 30));
-            var _ = environment.get(announcer.announce(atMost), TimeUnit.SECONDS.toNanos(5));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException | MusterException unannounced) {
-            // Without the measurement, writes would wait for ever.
-            System.getLogger(NodeLogger.NAME).log(Level.DEBUG, "a pause was not announced", unannounced);
-        }
-        synchronized (this) {
-            next = null;
-        }
-        try {
+            boolean awaited = prepare();
+            detach(result);
             long began = environment.nanoTime();
             long bytes = budget.meter().collect();
             long nanos = environment.nanoTime() - began;
             opensAt = began + (1 + GAP_PAUSES) * nanos;
             listener.accept(new Measurement(bytes, budget.counted(), budget.written(), nanos));
-            var _ = announcer.announce(Duration.ZERO);
+            announcer.end(awaited);
             result.complete(bytes);
         } finally {
-            result.cancel(false);
+            abandon(result);
         }
+    }
+
+    /** Waits for the end of the gap, and returns the result of the announcement. */
+    private boolean prepare() {
+        try {
+            long gap = opensAt - environment.nanoTime();
+            if (gap > 0) {
+                environment.sleep(gap);
+            }
+            Duration atMost = PAUSE_FOR_A_GIB.multipliedBy(1 + (budget.meter().used() >> 30));
+            return environment.get(announcer.begin(atMost), TimeUnit.SECONDS.toNanos(5));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException | MusterException unannounced) {
+            // The collection runs nevertheless, because writes wait for its result.
+            System.getLogger(NodeLogger.NAME).log(Level.DEBUG, "a pause was not announced", unannounced);
+        }
+        return false;
+    }
+
+    /** Makes later callers wait for another collection. */
+    @SuppressWarnings("ReferenceEquality") // the future of one collection
+    private synchronized void detach(CompletableFuture<Long> result) {
+        next = result == next ? null : next;
+    }
+
+    /** Ends the waits for a collection, unless it has a result. */
+    private void abandon(CompletableFuture<Long> result) {
+        detach(result);
+        result.completeExceptionally(new IllegalStateException("the heap was not measured"));
     }
 }

@@ -11,9 +11,11 @@ import io.muster.question.Question;
 import io.muster.raft.Input;
 import io.muster.wire.NodeKey;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Tells the members that this process is about to pause, and makes this node wait for a member that does the same. A
@@ -48,20 +50,47 @@ public final class PauseAnnouncer {
         PAUSE.serveAsync(requests, this::expect);
     }
 
-    /** Announces a pause. The future completes when all reachable members have answered, or had the time to. */
-    CompletableFuture<?> announce(Duration atMost) {
+    /**
+     * Announces a pause, and returns whether a majority of the voters waits for it. Only then does this node go on to
+     * count as a leader through its pause.
+     */
+    CompletableFuture<Boolean> begin(Duration atMost) {
         Pause pause = new Pause(parts.config().node().id(), atMost.toMillis());
-        List<String> members = new ArrayList<>(List.of(pause.node));
-        parts.unplaced().stream()
+        Map<String, Asked<String>> asked = tellPeers(pause);
+        return CompletableFuture.allOf(asked.values().stream().map(Asked::later).toArray(CompletableFuture<?>[]::new))
+                .thenCompose(_ -> {
+                    Set<Long> voters = parts.voters();
+                    long waiting = Stream.concat(
+                                    Stream.of(pause.node),
+                                    asked.values().stream()
+                                            .filter(each -> each.now().answer().isPresent())
+                                            .map(Asked::member))
+                            .filter(id -> voters.contains(NodeKey.of(id)))
+                            .count();
+                    return 2 * waiting > voters.size()
+                            ? expect(pause).thenApply(_ -> true)
+                            : CompletableFuture.completedFuture(false);
+                });
+    }
+
+    /** Announces the end of the pause. {@code awaited} is the result of {@link #begin}. */
+    void end(boolean awaited) {
+        Pause ended = new Pause(parts.config().node().id(), 0);
+        tellPeers(ended);
+        if (awaited) {
+            var _ = expect(ended);
+        }
+    }
+
+    private Map<String, Asked<String>> tellPeers(Pause pause) {
+        List<String> peers = parts.unplaced().stream()
                 .flatMap(group -> group.membership().members().stream())
                 .filter(member -> member.key() != parts.context().self()
                         && parts.context().alive(member.key()))
                 .map(member -> MemberInfo.of(member).id())
                 .distinct()
-                .forEach(members::add);
-        return CompletableFuture.allOf(PAUSE.askAll(requests, members, pause, ANSWER).values().stream()
-                .map(Asked::later)
-                .toArray(CompletableFuture<?>[]::new));
+                .toList();
+        return PAUSE.askAll(requests, peers, pause, ANSWER);
     }
 
     private CompletableFuture<String> expect(Pause pause) {

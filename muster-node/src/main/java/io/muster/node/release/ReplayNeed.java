@@ -57,14 +57,17 @@ final class ReplayNeed {
     boolean mayAsk() {
         ReleaseView view = group.view();
         if (view.runsActiveRelease()) {
-            return !wasActive
-                    && (group.state().isReplaying()
-                            || (group.state().applied() == 0
-                                    && group.local().status().leaderCommit() > 0));
+            return !wasActive && (group.state().isReplaying() || (group.state().applied() == 0 && isLedByStandby()));
         }
         long serving = replica;
         return (serving == 0 || !group.node().alive(serving))
                 && (!view.announced()
                         || group.local().status().snapshot() < group.state().lastCommand());
+    }
+
+    /** A new node has no log to judge by. A standby leads only while it finds no node of the active release. */
+    private boolean isLedByStandby() {
+        long leader = group.local().status().leader();
+        return leader != 0 && group.state().peers().of(leader, group.now()).isStandby();
     }
 }

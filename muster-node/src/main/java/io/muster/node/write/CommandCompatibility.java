@@ -58,9 +58,12 @@ public record CommandCompatibility(
     @Nullable
     MusterException refusalOfPreviousBuild(GroupStateMachine state, @Nullable CommandId id, Payload envelope) {
         String asking = node.previousBuild().askedBy();
-        ServiceRules service = HandlerTraits.of(handler).service();
+        HandlerTraits traits = HandlerTraits.of(handler);
+        ServiceRules service = traits.service();
         return asking != null
                         && (state.isKeptFor(node.previousBuild())
+                                || (EntryStamp.needsEventMark(traits.work())
+                                        && !state.state().keepsEvents())
                                 || WriteAdmission.commandsOf(envelope).stream().anyMatch(service::raisesLevel))
                 ? new NotReadyException(
                         Phase.RUNNING,

@@ -31,8 +31,7 @@ public record EntryStamp(
     public byte[] mark(byte[] envelope) {
         keys.mark(envelope, this::mayMarkReceipts);
         // Without the mark, apply follows the rules of earlier versions, and drops large events.
-        if ((work.hasChangeStreams() || work.rollsBackJson())
-                && (state.get().keepsEvents() || !previousBuild.mayReturn())) {
+        if (needsEventMark(work)) {
             Envelope.markKeepingEvents(envelope);
         }
         return secrets == null ? envelope : secrets.addTo(envelope);
@@ -48,6 +47,10 @@ public record EntryStamp(
         return RuntimeKeys.evictsKeys(config) || gate.whyWritesWait() != null || !mayMarkReceipts()
                 ? null
                 : keys.shrinking();
+    }
+
+    static boolean needsEventMark(WorkSource work) {
+        return work.hasChangeStreams() || work.rollsBackJson();
     }
 
     private boolean mayMarkReceipts() {

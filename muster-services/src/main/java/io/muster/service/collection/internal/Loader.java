@@ -4,7 +4,6 @@ import io.muster.CommandRejectedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
-import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.options.OptionScope;
@@ -42,8 +41,12 @@ record Loader<V>(Slots<V> slots, Bytes key, Supplier<@Nullable V> source, long t
     V stored() {
         for (int i = 0; i < LOADS_MAX; i++) {
             SharedLoads.Result result = findOrLoad(true);
-            if (result.refusal() instanceof OverloadedException && result.value() != null) {
-                // The shared store has not waited. This one may, as every write of this thread.
+            boolean waits = AcceptedWork.isRunning() || WriteWait.current() != null;
+            if (waits
+                    && result.refusal() != null
+                    && result.value() != null
+                    && !(result.refusal() instanceof CommandRejectedException)) {
+                // The shared store has not waited. This one does, as every write of this thread.
                 result = store(result.value(), result.since(), true);
             }
             if (result.refusal() != null) {
