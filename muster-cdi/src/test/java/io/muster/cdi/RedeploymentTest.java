@@ -147,9 +147,19 @@ class RedeploymentTest {
         for (int left = Boolean.getBoolean("muster.deep") ? 10 : 2; left > 0; left--) {
             loaders.add(deploy(data));
         }
-        Await.until("all class loaders are collected", LIMIT, () -> {
+        Await.until("the earlier class loaders are collected", LIMIT, () -> {
             System.gc();
-            return loaders.stream().allMatch(loader -> loader.refersTo(null));
+            return loaders.subList(0, loaders.size() - 1).stream().allMatch(loader -> loader.refersTo(null));
         });
+        // The JDK softly remembers the last record class whose equals() it has linked.
+        Await.until("the last class loader is collected", LIMIT, () -> {
+            assertThrows(OutOfMemoryError.class, RedeploymentTest::clearSoftReferences);
+            return loaders.getLast().refersTo(null);
+        });
+    }
+
+    /** Asks for more than the heap has. The JVM clears all soft references before it refuses. */
+    private static long[] clearSoftReferences() {
+        return new long[Math.toIntExact(Runtime.getRuntime().maxMemory() / Long.BYTES)];
     }
 }
