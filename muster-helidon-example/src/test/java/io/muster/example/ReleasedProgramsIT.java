@@ -183,7 +183,9 @@ class ReleasedProgramsIT {
     }
 
     private static String receive(NodeProcess node, String key) {
-        return text(node.http().within(Timeouts.seconds(30)).post("/stock/nails?count=5", "text/plain", "", key));
+        return text(node.http()
+                .within(Timeouts.seconds(30))
+                .post("/stock/nails?count=5", "text/plain", "", RequestKeys.of(key)));
     }
 
     private static String text(Answer answer) {
