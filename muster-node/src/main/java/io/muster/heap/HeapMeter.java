@@ -19,6 +19,6 @@ public interface HeapMeter {
         return max();
     }
 
-    /** Stops all threads, and returns the bytes that the reachable objects take. */
+    /** Returns the bytes that the reachable objects take. With most collectors, that stops all threads. */
     long collect();
 }

@@ -7,6 +7,7 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
@@ -15,8 +16,7 @@ public final class JvmHeap implements HeapMeter {
     /** Kept because each look-up builds the list anew, and the event loop asks at every tick. */
     private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
 
-    private final long tenured = ManagementFactory.getMemoryPoolMXBeans().stream()
-            .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+    private final long tenured = oldPools()
             .mapToLong(pool -> pool.getUsage().getMax())
             .filter(max -> max > 0)
             .max()
@@ -59,8 +59,20 @@ public final class JvmHeap implements HeapMeter {
 
     @Override
     public long collect() {
-        // These collectors never compact the whole heap, so only a count of the objects omits all garbage.
-        boolean counts = collectors.stream().anyMatch(each -> each.getName().matches("(ZGC|Shenandoah).*"));
+        if (uses("ZGC")) {
+            // A count of its objects can stop the threads for a minute. An explicit cycle moves all of them to the old
+            // generation, and leaves little garbage there. Only a refusal needs the exact figure.
+            System.gc();
+            long bound = oldPools()
+                    .filter(pool -> pool.getName().contains("Old"))
+                    .map(MemoryPoolMXBean::getCollectionUsage)
+                    .mapToLong(MemoryUsage::getUsed)
+                    .sum();
+            if (bound < max() / 100 * HeapUsage.FULL) {
+                return bound;
+            }
+        }
+        boolean counts = uses("ZGC") || uses("Shenandoah");
         List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
         if (!counts
                 && !options.contains("-XX:+ExplicitGCInvokesConcurrent")
@@ -89,5 +101,15 @@ public final class JvmHeap implements HeapMeter {
             System.gc();
             return retained();
         }
+    }
+
+    private boolean uses(String collector) {
+        return collectors.stream().anyMatch(each -> each.getName().startsWith(collector));
+    }
+
+    /** Returns the pools that are no nursery. ZGC counts its young generation among them. */
+    private static Stream<MemoryPoolMXBean> oldPools() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported());
     }
 }

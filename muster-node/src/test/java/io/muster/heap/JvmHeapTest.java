@@ -43,7 +43,8 @@ class JvmHeapTest {
         "-XX:+UseG1GC, 70",
         "-XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent, 70",
         "-XX:+UseG1GC -XX:+DisableExplicitGC, 70",
-        "-XX:+UseZGC, 70",
+        // ZGC counts only if its garbage would make the heap seem full.
+        "-XX:+UseZGC -Xmx148m, 70",
         "-XX:+UseShenandoahGC, 70"
     })
     void garbageDoesNotCountAndEvictionPrecedesAFullOldGeneration(String options, int mark, @TempDir Path directory)
