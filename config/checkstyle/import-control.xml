@@ -311,6 +311,10 @@
       <allow pkg="io.muster.node.(telemetry|threads|clock|peer|call|loop|groups|components|heap)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
+    <subpackage name="catalog">
+      <allow pkg="io.muster.node.(telemetry|threads|peer|storage|state|membership|loop|client|groups|components|catalog)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
     <subpackage name="backup">
       <disallow pkg="io.muster.node.(admin|shutdown)" regex="true"/>
       <disallow pkg="io.muster.node" exact-match="true"/>

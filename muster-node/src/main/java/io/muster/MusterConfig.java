@@ -280,8 +280,8 @@ public record MusterConfig(
      *
      * @param readmit whether this node, as leader, lets members that have lost their data rejoin the cluster
      * @param repair whether this node replaces its damaged data with a copy from its peers
-     * @param deadAfter how long a member may be silent before this node, as leader, removes it; zero for never
-     * @param minVoters the minimum number of voters kept by such removals
+     * @param deadAfter how long a surplus member may be silent before this node, as leader, removes it; zero for never
+     * @param minVoters the number of voters that such removals keep, or 0 for the size that the cluster has stored
      */
     public record Autopilot(boolean readmit, boolean repair, Duration deadAfter, int minVoters) {}
 

@@ -2,7 +2,6 @@ package io.muster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
@@ -11,6 +10,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A single node without a configured id, whose data directory was created under another host name. */
 @Tag("slow")
@@ -53,18 +54,13 @@ class HostNameTest {
         }
     }
 
-    @Test
-    void developmentNodeKeepsItsIdAndDataWhenTheHostNameChanges() {
-        try (MusterNode node = node(Preset.DEVELOPMENT).start()) {
+    @ParameterizedTest
+    @EnumSource(names = {"DEVELOPMENT", "PRODUCTION"})
+    void aNodeKeepsItsIdAndDataWhenTheHostNameChanges(Preset preset) {
+        try (MusterNode node = node(preset).start()) {
             assertEquals(OLD_NAME, node.id());
             assertEquals(7, add(node, 2));
         }
-    }
-
-    @Test
-    void productionNodeWithAChangedHostNameRequiresAConfiguredId() {
-        MusterException refusal = assertThrows(MusterException.class, node(Preset.PRODUCTION)::start);
-        assertTrue(refusal.getMessage().contains("muster.node.id=" + OLD_NAME), refusal.getMessage());
     }
 
     @Test

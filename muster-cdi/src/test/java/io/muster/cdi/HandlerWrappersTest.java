@@ -80,6 +80,8 @@ class HandlerWrappersTest {
                 .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.muster").stream()
                         .filter(type -> type.isAssignableTo(CommandHandler.class)
                                 && !type.isEquivalentTo(ForwardingHandler.class))
+                        // The catalog hides the traits of its own state machine, because it has no releases.
+                        .filter(type -> !type.getName().startsWith("io.muster.node.groups.GroupCatalog$"))
                         .filter(type -> type.getConstructors().stream()
                                 .flatMap(constructor -> constructor.getRawParameterTypes().stream())
                                 .anyMatch(parameter -> parameter.isAssignableTo(CommandHandler.class)))

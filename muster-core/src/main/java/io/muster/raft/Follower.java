@@ -65,6 +65,13 @@ final class Follower extends NonLeader {
         deadline = state.now() + state.randomElectionTicks();
     }
 
+    /** Keeps the voters from campaigning together when all of them regain the right to do so. */
+    void awaitTurnToCampaign() {
+        if (!state.isSoleVoter()) {
+            deadline = Math.max(deadline, state.now() + state.campaignDelayTicks());
+        }
+    }
+
     private void hear(long leader, long commit) {
         boolean changed = state.leader != leader;
         state.leader = leader;

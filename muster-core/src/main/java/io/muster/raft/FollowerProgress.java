@@ -130,6 +130,16 @@ final class FollowerProgress {
         return from;
     }
 
+    /** Returns whether this follower was offered a snapshot, and the leader keeps the later entries for it. */
+    boolean isRestoring() {
+        return offered != 0;
+    }
+
+    /** Returns whether this follower has answered within the election timeout. */
+    boolean responds(ReplicaState state) {
+        return contact + state.config.timing().electionTicks() > state.now();
+    }
+
     private void forgetOffer() {
         offered = 0;
         resetDeferrals();

@@ -123,6 +123,8 @@ public final class Replica {
             roleState = leader.stepDown();
         } else if (now && roleState instanceof Candidate) {
             abandonCampaign();
+        } else if (!now && roleState instanceof Follower follower) {
+            follower.awaitTurnToCampaign();
         }
     }
 
@@ -395,11 +397,17 @@ public final class Replica {
                 peers);
     }
 
-    private static List<Status.PeerStatus> statusOf(List<FollowerProgress> peers) {
+    private List<Status.PeerStatus> statusOf(List<FollowerProgress> peers) {
         Status.PeerStatus[] all = new Status.PeerStatus[peers.size()];
         for (int i = 0; i < all.length; i++) {
             FollowerProgress each = peers.get(i);
-            all[i] = new Status.PeerStatus(each.peer, each.match(), each.next(), each.contact, each.inflightBytes());
+            all[i] = new Status.PeerStatus(
+                    each.peer,
+                    each.match(),
+                    each.next(),
+                    each.contact,
+                    each.inflightBytes(),
+                    each.isRestoring() && each.responds(state));
         }
         return List.of(all);
     }

@@ -45,7 +45,7 @@ final class Replication {
     long compactionLimit(long base) {
         long least = base;
         for (FollowerProgress each : peers) {
-            if (each.contact + state.config.timing().electionTicks() > state.now()) {
+            if (each.responds(state)) {
                 least = Math.min(least, each.compactionLimit(base));
             }
         }

@@ -54,8 +54,9 @@ public record Status(
      * @param next index of the next entry to send, above {@code match}
      * @param contact tick of its last message in this term, negative if none
      * @param inflight bytes of entries that were sent there and not acknowledged
+     * @param restoring whether it responds, was offered a snapshot, and has the later entries kept for it
      */
-    public record PeerStatus(long peer, long match, long next, long contact, long inflight) {}
+    public record PeerStatus(long peer, long match, long next, long contact, long inflight, boolean restoring) {}
 
     /**
      * The unfinished work of a replica. The values are never negative, and all are 0 when the group is idle (invariant

@@ -72,6 +72,7 @@ public final class NodeCodes {
     public static final String TEMPORARY_MEMBER_STAYS = "MUSTER-0656";
     public static final String TEMPORARY_MEMBER_RUNS = "MUSTER-0657";
     public static final String STOP_DELAYED = "MUSTER-0658";
+    public static final String ROLLOUT_HELD = "MUSTER-0659";
     public static final String SNAPSHOTS_FAIL = "MUSTER-0660";
     public static final String RESTORE_WOULD_DIFFER = "MUSTER-0661";
     public static final String SNAPSHOT_STOPS_CALLS = "MUSTER-0662";

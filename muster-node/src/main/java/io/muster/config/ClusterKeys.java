@@ -20,7 +20,7 @@ public final class ClusterKeys {
 
     public static final ConfigKey<String> NODE_ID = KEYS.text("muster.node.id")
             .component(config -> config.node().id())
-            .computedDefault("host name, in development the stored id; required with peers or discovery")
+            .computedDefault("the stored id, or else the host name")
             .describe("Stable identity of this node, not an address: letters, digits, `.`, `_`, `-`.");
 
     public static final ConfigKey<String> NODE_HOST = KEYS.text("muster.node.host")
@@ -132,15 +132,16 @@ public final class ClusterKeys {
 
     public static final ConfigKey<Duration> AUTOPILOT_DEAD_AFTER = KEYS.duration("muster.autopilot.dead-after")
             .component(config -> config.membership().autopilot().deadAfter())
-            .computedDefault("never")
-            .describe("How long a member may be silent before the leader removes it permanently. Choose more than"
-                    + " any repair takes: a removed node returns only if it is added again, or empty.");
+            .computedDefault("20 election timeouts")
+            .describe(
+                    "How long a surplus voter, a learner or a temporary member may be silent before the leader removes"
+                            + " it, or `never`. It joins again by itself.");
 
     public static final ConfigKey<Integer> AUTOPILOT_MIN_VOTERS = KEYS.integer("muster.autopilot.min-voters", 1, 99)
             .component(config -> config.membership().autopilot().minVoters())
-            .byDefault("3")
-            .describe("Minimum voters kept when dead members are removed. With three voters, a dead one is removed"
-                    + " only after a replacement has joined.");
+            .computedDefault("the stored size of the cluster")
+            .describe(
+                    "The number of voters that the cluster keeps. Any further one leaves when it stops or is silent.");
 
     public static final ConfigKey<MusterConfig.Preference> LEADERSHIP_PREFERENCE = KEYS.choice(
                     "muster.leadership.preference", "normal", "reluctant", "never", "observer")

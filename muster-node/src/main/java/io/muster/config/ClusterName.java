@@ -10,14 +10,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The rule that a new cluster needs a name if others can meet it in a database, in Temporal or through discovery. All
  * unnamed clusters have the same default name. Existing clusters keep it, and so do tests.
+ *
+ * <p>Rows and executions are found by that name, so a data directory also remembers under which one they were stored.
  */
 public final class ClusterName {
     /** The empty file in the data directory of a node that has created a cluster without a name. */
     public static final String UNNAMED = "cluster.unnamed";
+
+    /** The file in the data directory that holds the name under which a database or Temporal knows the cluster. */
+    public static final String STORED = "cluster.name";
 
     private static final String EXTERNAL_NAME = "muster.cluster.external-name";
 
@@ -99,7 +105,8 @@ public final class ClusterName {
      * Checks a running node that gets a database. Its cluster exists by now, so the refusal names the key that needs no
      * agreement in the handshake.
      *
-     * @throws DeploymentRejectedException if this node has created the cluster, which still has no name
+     * @throws DeploymentRejectedException if this node has created the cluster, which still has no name, or if the
+     *     cluster was renamed
      */
     public static void checkDatabase(MusterConfig config) {
         Path directory = config.storage().dataDirectory();
@@ -108,6 +115,44 @@ public final class ClusterName {
                 && directory != null
                 && Files.exists(directory.resolve(UNNAMED))) {
             throw databaseRefusal(EXTERNAL_NAME);
+        }
+        checkRename(config);
+    }
+
+    /**
+     * Checks a starting node whose configuration names a database or Temporal.
+     *
+     * @throws DeploymentRejectedException if the cluster was renamed
+     */
+    public static void onStart(MusterConfig config) {
+        if (Stream.of(HAS_DATABASE, "muster.sql.data-source", "muster.temporal.target")
+                .anyMatch(config.beans()::containsKey)) {
+            checkRename(config);
+        }
+    }
+
+    private static void checkRename(MusterConfig config) {
+        Path directory = config.storage().dataDirectory();
+        if (directory == null || !Files.isDirectory(directory)) {
+            return;
+        }
+        Path file = directory.resolve(STORED);
+        String name = config.beans().getOrDefault(EXTERNAL_NAME, config.node().clusterName());
+        try {
+            // An empty file is what a crash leaves of the first write.
+            String stored = Files.exists(file) && ConfigPaths.holdsData(directory) ? Files.readString(file) : "";
+            if (!stored.isEmpty() && !stored.equals(name) && !config.beans().containsKey(EXTERNAL_NAME)) {
+                throw new DeploymentRejectedException(List.of(ConfigCodes.NAME_NEEDED + " "
+                        + ClusterKeys.CLUSTER_NAME.name() + ": the database or Temporal knows this cluster as '"
+                        + stored + "', so its rows and executions would be left behind under '" + name + "'. Set "
+                        + EXTERNAL_NAME + "=" + stored + " on all nodes"));
+            }
+            if (!stored.equals(name)) {
+                Files.writeString(file, name);
+            }
+        } catch (IOException e) {
+            System.getLogger("io.muster")
+                    .log(System.Logger.Level.WARNING, "cannot compare or store the cluster's name in " + file, e);
         }
     }
 

@@ -19,6 +19,9 @@ public final class ConfigPaths {
     private static final Pattern VARIABLE =
             Pattern.compile("\\$[{(]|\\$[A-Z_]{2,}|(?<![^/\\\\])\\$[a-zA-Z]\\w*|%[A-Z_]{3,}%|^~[^/\\\\]");
 
+    /** What a properties file leaves of a Windows path with single backslashes, such as {@code C:datamuster}. */
+    private static final Pattern LOST_BACKSLASHES = Pattern.compile("^[A-Za-z]:[^/\\\\]|^\\\\[^\\\\]+$|[\\t\\n\\r\\f]");
+
     private final ConfigValues values;
 
     ConfigPaths(ConfigValues values) {
@@ -110,6 +113,10 @@ public final class ConfigPaths {
         return Files.exists(directory.resolve("node.id"));
     }
 
+    private static boolean isInUse(ConfigKey<?> key, Path path) {
+        return key.equals(StorageKeys.DATA_DIR) ? holdsData(path) : Files.exists(path);
+    }
+
     private String typed(ConfigKey<?> key, String clean) {
         String raw = values.raw(key);
         return raw == null || raw.isBlank() ? clean : raw.strip();
@@ -147,6 +154,15 @@ public final class ConfigPaths {
                         key,
                         "'" + ConfigText.shown(text) + "' contains a variable that was not expanded: write the full"
                                 + " path, ~/ for the home directory, or ${NAME} in MicroProfile Config");
+                return null;
+            }
+            Path literal = literal(path);
+            if (LOST_BACKSLASHES.matcher(path).find() && (literal == null || !isInUse(key, literal))) {
+                values.error(
+                        ConfigCodes.BAD_VALUE,
+                        key,
+                        "'" + ConfigText.shown(text) + "' looks like a Windows path that has lost its backslashes:"
+                                + " write C:/data/muster, or double them");
                 return null;
             }
             return path.startsWith("~") ? Path.of(System.getProperty("user.home"), path.substring(1)) : Path.of(path);

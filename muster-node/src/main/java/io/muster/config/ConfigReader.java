@@ -31,6 +31,7 @@ public final class ConfigReader {
             "muster.collections.max-bytes");
 
     private static final String LOOPBACK = "127.0.0.1";
+    private static final int SILENT_TIMEOUTS = 20;
 
     private final Function<String, @Nullable String> source;
     private final Collection<String> names;
@@ -69,11 +70,13 @@ public final class ConfigReader {
         MusterConfig.Timing timing = timing();
         MusterConfig.Limits limits = limits();
         MusterConfig.Storage storage = storage();
+        MusterConfig.Node node = node(preset, peers, storage.dataDirectory());
         MusterConfig config = new MusterConfig(
                 preset,
-                node(preset, peers, storage.dataDirectory()),
+                node,
                 peers,
-                new MusterConfig.Membership(joins(), !hasRole("learner") && !hasRole("client"), witness(), autopilot()),
+                new MusterConfig.Membership(
+                        joins(node.id()), !hasRole("learner") && !hasRole("client"), witness(), autopilot(timing)),
                 leadership(),
                 timing,
                 new MusterConfig.Replication(
@@ -142,9 +145,7 @@ public final class ConfigReader {
     }
 
     private MusterConfig.Node node(Preset preset, MusterConfig.Peers peers, @Nullable Path directory) {
-        String id = hasRole("client")
-                ? ClientIds.read(values)
-                : nodeId(peers, preset == Preset.DEVELOPMENT ? directory : null);
+        String id = hasRole("client") ? ClientIds.read(values) : nodeId(peers, directory);
         String host = Objects.requireNonNullElseGet(
                 values.explicit(ClusterKeys.NODE_HOST), () -> defaultHost(preset, peers, id));
         if (!ConfigText.validHost(host)) {
@@ -210,36 +211,39 @@ public final class ConfigReader {
 
     /**
      * Returns the configured node id, or else the id stored in {@code directory}, or else the host name. The stored id
-     * is preferred to the host name because a laptop's host name changes with its network.
+     * is preferred because a host name can change.
      */
     private String nodeId(MusterConfig.Peers peers, @Nullable Path directory) {
         String raw = values.raw(ClusterKeys.NODE_ID);
-        if (raw == null) {
-            if (!peers.single()) {
-                values.error(
-                        ConfigCodes.NO_NODE_ID,
-                        ClusterKeys.NODE_ID,
-                        "not set: with " + (peers.list().isEmpty() ? "discovery" : "peers")
-                                + ", each node needs its own stable id");
-                return "unnamed";
-            }
-            Optional<String> stored = Optional.ofNullable(directory)
-                    .filter(ConfigPaths::holdsData)
-                    .flatMap(storedNodeId);
-            String name = stored.orElseGet(ConfigReader::hostName);
-            return ConfigText.validId(name) ? name : "localhost";
+        Optional<String> stored = Optional.ofNullable(raw == null ? directory : null)
+                .filter(ConfigPaths::holdsData)
+                .flatMap(storedNodeId);
+        String id = raw != null ? PlainText.of(raw) : stored.orElseGet(ConfigReader::hostName);
+        if (raw == null && peers.single()) {
+            return ConfigText.validId(id) ? id : "localhost";
         }
-        String id = PlainText.of(raw);
+        boolean unlisted = !joins(id)
+                && !peers.list().isEmpty()
+                && peers.list().stream()
+                        .allMatch(peer -> peer.id() != null && !peer.id().equals(id));
+        boolean sharesHost =
+                ConfigText.loopback(id) || peers.list().stream().anyMatch(peer -> ConfigText.loopback(peer.host()));
+        if (raw == null && stored.isEmpty() && (unlisted || sharesHost || !ConfigText.validId(id))) {
+            values.error(
+                    ConfigCodes.NO_NODE_ID,
+                    ClusterKeys.NODE_ID,
+                    "not set, and the host name '" + ConfigText.shown(id) + "' "
+                            + (unlisted ? "is no id in muster.peers" : "does not tell this node from the others")
+                            + ": give each node its own stable id");
+            return "unnamed";
+        }
         if (!ConfigText.validId(id)) {
             values.error(
                     ConfigCodes.NO_NODE_ID,
                     ClusterKeys.NODE_ID,
                     (id.isEmpty() ? "is empty" : "'" + ConfigText.shown(id) + "' is not a valid node id")
                             + ": use 1 to 128 letters, digits, '.', '_' or '-'");
-        } else if (!joins()
-                && !peers.list().isEmpty()
-                && peers.list().stream().allMatch(peer -> peer.id() != null)
-                && peers.list().stream().noneMatch(peer -> Objects.equals(peer.id(), id))) {
+        } else if (unlisted) {
             values.error(
                     ConfigCodes.BAD_PEERS,
                     ClusterKeys.PEERS,
@@ -307,21 +311,21 @@ public final class ConfigReader {
                 values.duration(ClusterKeys.CLOCK_MAX_DRIFT));
     }
 
-    private boolean joins() {
-        String id = values.raw(ClusterKeys.NODE_ID);
-        boolean temporary = id != null
-                && !values.choice(ClusterKeys.ROLE).equals("client")
+    private boolean joins(String id) {
+        boolean temporary = !hasRole("client")
                 && PermanentMembers.parse(values.explicit(ClusterKeys.MEMBERS_PERMANENT))
-                        .excludes(PlainText.of(id));
+                        .excludes(id);
         return temporary || values.choice(ClusterKeys.BOOTSTRAP_JOIN).equals("true");
     }
 
-    private MusterConfig.Autopilot autopilot() {
+    private MusterConfig.Autopilot autopilot(MusterConfig.Timing timing) {
         return new MusterConfig.Autopilot(
                 values.choice(ClusterKeys.AUTOPILOT_READMIT).equals("true"),
                 values.choice(ClusterKeys.AUTOPILOT_REPAIR).equals("true"),
-                values.durationOrNever(ClusterKeys.AUTOPILOT_DEAD_AFTER),
-                (int) values.integer(ClusterKeys.AUTOPILOT_MIN_VOTERS));
+                values.durationOrNever(
+                        ClusterKeys.AUTOPILOT_DEAD_AFTER,
+                        timing.electionTimeout().multipliedBy(SILENT_TIMEOUTS)),
+                (int) values.integer(ClusterKeys.AUTOPILOT_MIN_VOTERS, 0));
     }
 
     private boolean witness() {
@@ -416,6 +420,10 @@ public final class ConfigReader {
         }
         if (hasRole("client")) {
             beans.put(ClusterKeys.ROLE.name(), "client");
+        }
+        String directory = StorageKeys.DATA_DIR.definition().unset().under(preset);
+        if (preset == Preset.PRODUCTION && directory.equals(values.explicit(StorageKeys.DATA_DIR))) {
+            beans.put(StorageKeys.DATA_DIR.name(), directory);
         }
         // Setting these keys to their default has a meaning, which their components cannot show.
         for (ConfigKey<?> key : List.of(

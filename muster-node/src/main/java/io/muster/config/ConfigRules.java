@@ -63,10 +63,11 @@ final class ConfigRules {
                     StorageKeys.LOG_FSYNC,
                     "the production preset requires fsync before acknowledging: use group");
         }
-        checkPlacement(config);
+
         SecurityRules.check(values);
         KeyCatalog.checkModules(values);
         checkJsonTypes();
+        new NewNodeRules(values, config).check();
         if (config.client()) {
             checkClient(config);
             return;
@@ -160,15 +161,6 @@ final class ConfigRules {
                     ConfigCodes.BAD_VALUE,
                     StorageKeys.CODEC_JSON_TYPES,
                     "is not a list of classes. Give full class names, separated by commas");
-        }
-    }
-
-    private void checkPlacement(MusterConfig config) {
-        if (!config.membership().autopilot().deadAfter().isZero() && config.get(ClusterKeys.PLACEMENT_ENABLED)) {
-            values.error(
-                    ConfigCodes.INCONSISTENT,
-                    ClusterKeys.AUTOPILOT_DEAD_AFTER,
-                    "could remove the last replicas of a placed shard: remove this key");
         }
     }
 

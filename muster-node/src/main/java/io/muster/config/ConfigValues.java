@@ -125,6 +125,15 @@ public final class ConfigValues {
                         || (exported != null && exported.isBlank()));
     }
 
+    /** Returns whether a key is set only under the name of its variable, in a source that does not translate it. */
+    boolean isOnlyUnderVariable(ConfigKey<?> key) {
+        String value = names.contains(variable(key)) ? lookup(variable(key)) : null;
+        return value != null
+                && !value.isBlank()
+                && lookup(key.name()) == null
+                && list(key).isEmpty();
+    }
+
     /**
      * Returns the elements of a list setting. A single value such as {@code muster.peers=a,b} overrides indexed keys
      * such as {@code muster.peers[0]}.
@@ -233,10 +242,10 @@ public final class ConfigValues {
         return duration(key, ConfigText.duration(key.definition().unset().under(preset)));
     }
 
-    /** Returns the duration configured for a key, or zero if the key is unset or set to a word such as {@code off}. */
-    Duration durationOrNever(ConfigKey<?> key) {
+    /** Like {@link #duration(ConfigKey, Duration)}, but returns zero for a word such as {@code off}. */
+    Duration durationOrNever(ConfigKey<?> key, Duration computed) {
         String value = explicit(key);
-        return value != null && ConfigText.off(value) ? Duration.ZERO : duration(key, Duration.ZERO);
+        return value != null && ConfigText.off(value) ? Duration.ZERO : duration(key, computed);
     }
 
     /** Returns the duration configured for a key, or the fallback {@code computed} if the key is unset or invalid. */

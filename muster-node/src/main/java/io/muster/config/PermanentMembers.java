@@ -29,7 +29,7 @@ public record PermanentMembers(List<String> ids) {
 
     /** Returns whether the configured node is a temporary member. */
     public static boolean isTemporary(MusterConfig config) {
-        // A single node without a configured id never joins.
+
         return !config.client()
                 && config.membership().join()
                 && of(config).excludes(config.node().id());

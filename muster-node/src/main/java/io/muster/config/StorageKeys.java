@@ -64,7 +64,8 @@ public final class StorageKeys {
     public static final ConfigKey<Optional<Path>> DATA_DIR = KEYS.path("muster.data.dir")
             .component(config -> Optional.ofNullable(config.storage().dataDirectory()))
             .byDefault("./data/muster", "memory:", "./data/muster")
-            .describe("Data directory of this node only; locked and marked with its id. `memory:` persists nothing.");
+            .describe("Data directory of this node only; locked and marked with its id. `memory:` persists nothing."
+                    + " In production, a new node with peers must set it.");
 
     public static final ConfigKey<MusterConfig.Fsync> LOG_FSYNC = KEYS.choice("muster.log.fsync", "group", "os")
             .component(config -> config.storage().fsync())
@@ -88,8 +89,9 @@ public final class StorageKeys {
     public static final ConfigKey<List<String>> GROUPS_RETIRED = KEYS.text("muster.groups.retired")
             .component(config -> config.storage().retired())
             .byDefault("")
-            .describe("Comma-separated groups whose beans were permanently removed. Startup deletes their data,"
-                    + " which would otherwise block log compaction. Use the same value on all members.");
+            .describe(
+                    "Comma-separated groups whose beans were permanently removed. Their data blocks log compaction, and"
+                            + " is deleted once all running voters list them.");
 
     public static final ConfigKey<Optional<String>> CODEC_JSON_TYPES = KEYS.text("muster.codec.json-types")
             .optional()

@@ -89,6 +89,16 @@ public interface NodeInternals {
     /** Returns whether every member has announced this build's format number to this node. */
     boolean isUpgraded();
 
+    /** Returns whether this node would leave the cluster if it stopped now, as a temporary member or a surplus voter. */
+    boolean leavesAtStop();
+
+    /**
+     * Returns the name of the group whose members are those of the cluster, or null while the node starts and on a
+     * client. Any group of the application may lag behind it, or not have begun.
+     */
+    @Nullable
+    String clusterGroup();
+
     /** Returns the heap bytes of a group's idempotency keys on this node, or 0 without a replica. It never blocks. */
     long keyBytes(String group);
 

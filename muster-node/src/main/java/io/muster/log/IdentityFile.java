@@ -134,8 +134,8 @@ public final class IdentityFile {
                     0,
                     "the identity is " + (device.exists(NAME) ? "damaged in both slots" : "missing")
                             + " but there is a log: this node may have voted and cannot start as a new one."
-                            + " Run DataDirectory.at(..).repair() so that it rejoins and resynchronizes from its"
-                            + " peers",
+                            + " If a majority of the voters is intact, DataDirectory.at(..).repair() lets it"
+                            + " resynchronize from them. Otherwise restore a backup",
                     null);
         }
     }

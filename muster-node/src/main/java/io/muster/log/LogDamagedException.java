@@ -27,8 +27,8 @@ public final class LogDamagedException extends RuntimeException {
     public LogDamagedException(String file, long offset, long expectedBatch, String what) {
         super(file + " at offset " + offset + ", batch " + expectedBatch + ": " + what
                 + ". Acknowledged data is damaged; nothing was changed. Do not delete individual files:"
-                + " DataDirectory.at(..).verify() lists all problems, and repair() lets the node rejoin"
-                + " and resynchronize from its peers");
+                + " DataDirectory.at(..).verify() lists all problems. If a majority of the voters is intact,"
+                + " repair() lets the node resynchronize from them. Otherwise restore a backup");
         this.file = file;
         this.offset = offset;
         this.expectedBatch = expectedBatch;

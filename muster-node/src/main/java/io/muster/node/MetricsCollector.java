@@ -63,7 +63,7 @@ final class MetricsCollector {
     /** Returns the smallest {@link io.muster.ClusterStatus#failuresTolerated} of all groups. */
     private long failuresTolerated() {
         long now = parts.environment().nanoTime();
-        return parts.groups().values().stream()
+        return parts.table().shown().values().stream()
                 .map(group -> parts.view()
                         .glance(group.handle().name(), group.driver().published(), group.state(), now))
                 .mapToLong(ClusterStatus::failuresTolerated)
@@ -97,8 +97,9 @@ final class MetricsCollector {
         values.put("muster_inflight_bytes", admission.bytes());
         values.put("muster_queue_length", (long) admission.calls());
         values.merge("muster_overload_refused_total", admission.refused(), Long::sum);
-        values.put("muster_groups_active", (long) parts.groups().size());
-        parts.groups().forEach((name, localGroup) -> add(values, name, localGroup));
+        Map<String, LocalGroup> groups = parts.table().shown();
+        values.put("muster_groups_active", (long) groups.size());
+        groups.forEach((name, localGroup) -> add(values, name, localGroup));
         addPeerLag(values);
         return values;
     }

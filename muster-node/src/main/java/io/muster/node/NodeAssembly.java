@@ -5,11 +5,11 @@ import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.NotReadyException;
 import io.muster.StorageException;
-import io.muster.apply.typed.TypedStateMachine;
 import io.muster.codes.ConfigCodes;
 import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.config.ClusterName;
+import io.muster.config.NewNodeRules;
 import io.muster.config.StorageKeys;
 import io.muster.heap.HeapBudget;
 import io.muster.internal.NodeInternals;
@@ -39,7 +39,6 @@ import io.muster.node.storage.GroupIds;
 import io.muster.node.storage.InitialVoters;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.storage.OfflineDataDirectory;
-import io.muster.node.storage.OrphanedGroups;
 import io.muster.node.storage.StagedBackup;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.node.telemetry.NodeMetrics;
@@ -59,7 +58,6 @@ import io.muster.wire.HandshakeInfo;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,6 +83,7 @@ public final class NodeAssembly {
     private final MusterConfig config;
     private final Map<String, CommandHandler> handlers;
     private final @Nullable GroupCatalog catalog;
+    private final boolean createsGroups;
     private final NodeEnvironment environment;
     private final Storage storageProvider;
     private final ContainerContext container = ContainerContext.capture();
@@ -124,9 +123,10 @@ public final class NodeAssembly {
         this.config = config;
         this.metrics = new NodeMetrics(config, new HeapBudget(config, environment.heap(config)), this::internals);
         this.handlers = new LinkedHashMap<>(handlers);
-        this.catalog = kinds.isEmpty() ? null : new GroupCatalog();
+        this.catalog = config.client() ? null : new GroupCatalog();
+        this.createsGroups = !kinds.isEmpty();
         if (catalog != null) {
-            this.handlers.put(GroupIds.CATALOG_NAME, TypedStateMachine.of(catalog));
+            this.handlers.put(GroupIds.CATALOG_NAME, catalog.handler());
         }
         this.environment = environment;
         this.storageProvider = config.client() ? Storage.STANDARD : storageProvider;
@@ -181,6 +181,10 @@ public final class NodeAssembly {
         return metrics.telemetry();
     }
 
+    NodeMetrics metrics() {
+        return metrics;
+    }
+
     EventHub events() {
         return events;
     }
@@ -204,7 +208,7 @@ public final class NodeAssembly {
 
     /** Returns whether groups can be created at run time. */
     boolean createsGroups() {
-        return catalog != null;
+        return createsGroups;
     }
 
     /**
@@ -215,10 +219,15 @@ public final class NodeAssembly {
         if (config.client()) {
             return startClient();
         }
+        NewNodeRules.checkDirectory(config);
         network.checkStoredMembers(storageProvider);
-        Collection<Integer> groups = GroupIds.of(handlers.keySet()).values();
+        requireUnusedIfRetired();
+        List<Integer> groups = GroupIds.of(handlers.keySet()).values().stream()
+                .filter(id -> createsGroups || id != GroupIds.CATALOG)
+                .toList();
         RestoredCluster restored = new RestoredCluster(config, InitialVoters.named(config));
         ClusterId found = NodeStorage.cluster(config, environment, storageProvider);
+        ClusterName.onStart(config);
         StagedBackup backup = StagedBackup.find(config, environment, storageProvider, groups);
         restoring = backup;
         if (backup != null && !restored.restoreAtOnce(backup, found, this::survey, random)) {
@@ -231,7 +240,8 @@ public final class NodeAssembly {
         ClusterId cluster = backup == null ? found : NodeStorage.cluster(config, environment, storageProvider);
         if (!cluster.known() && !formsWithoutAsking()) {
             requirePeerToJoin();
-            BootstrapHandshake policy = new BootstrapHandshake(!BootstrapHandshake.joins(config), environment);
+            BootstrapHandshake policy = new BootstrapHandshake(!BootstrapHandshake.joins(config), environment)
+                    .withGroups(GroupIds.hash(handlers.keySet()));
             return waiting(
                     policy, transport -> new ClusterFormation(config, transport, policy, network.discovery(transport)));
         }
@@ -254,14 +264,21 @@ public final class NodeAssembly {
         }
     }
 
-    /**
-     * Returns whether this node lists no other. The nodes of a simulation do not ask either, because the simulator
-     * creates all of them together.
-     */
+    private void requireUnusedIfRetired() {
+        for (String name : config.storage().retired()) {
+            if (handlers.containsKey(name) && !name.equals(GroupIds.CATALOG_NAME)) {
+                throw new DeploymentRejectedException(List.of(ConfigCodes.DATA_DIRECTORY
+                        + " muster.groups.retired: this application has the group '" + name
+                        + "'. Remove the name from this key, or remove the group's beans"));
+            }
+        }
+    }
+
+    /** Returns whether this node lists no other, or the environment starts all nodes together. */
     private boolean formsWithoutAsking() {
         return !BootstrapHandshake.joins(config)
                 && InitialVoters.allNamed(config)
-                && (InitialVoters.named(config).ids().size() == 1 || environment.isSimulated());
+                && (InitialVoters.named(config).ids().size() == 1 || environment.startsNodesTogether());
     }
 
     /** Starts a client, which learns its cluster from the first member that it reaches. Its calls wait for that. */
@@ -407,7 +424,7 @@ public final class NodeAssembly {
         }
     }
 
-    /** Returns why this build does not fit the stored data, or null. Deletes the data of the retired groups. */
+    /** Returns why this build does not fit the stored data, or null. */
     private @Nullable String checkData(
             NodeStorage storage, OutlineFile outlines, Map<String, Integer> ids, boolean expendable) {
         MovedState places = new MovedState(config, storage, outlines, handlers, ids);
@@ -416,11 +433,9 @@ public final class NodeAssembly {
         }
         String problem = places.check();
         if (problem != null) {
-            places.forgetNewGroups();
+
             return problem;
         }
-        new OrphanedGroups(storage, ids.values(), createsGroups())
-                .settle(config.storage().retired(), ids.keySet());
         abandoned = places.abandoned();
         return new StoredDataCheck(config, storage, outlines, expendable).check(handlers, ids);
     }

@@ -5,7 +5,6 @@ import io.muster.config.CountLimits;
 import io.muster.config.CountLimits.Limit;
 import io.muster.node.client.Watches;
 import io.muster.node.components.NodeComponents;
-import io.muster.node.groups.GroupCatalog;
 import io.muster.raft.Membership;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -28,11 +27,10 @@ final class NodeLimits {
                         .collect(Collectors.toMap(
                                 Map.Entry::getKey,
                                 group -> group.getValue().watches().count())));
-        GroupCatalog catalog = parts.table().catalog();
-        if (catalog != null) {
+        if (!parts.table().kinds().isEmpty()) {
             limits.watch(
                     new Limit("groups", parts.config().limits().groups(), true, "raise muster.limits.groups"),
-                    () -> catalog.groups().size());
+                    () -> parts.table().catalog().groups().size());
         }
     }
 }

@@ -80,6 +80,18 @@ record NodePort(
     }
 
     @Override
+    public boolean leavesAtStop() {
+        return parts().filter(NodeComponents::leavesAtStop).isPresent();
+    }
+
+    @Override
+    public @Nullable String clusterGroup() {
+        return parts().filter(parts -> !parts.config().client())
+                .map(parts -> parts.table().primary().handle().name())
+                .orElse(null);
+    }
+
+    @Override
     public long keyBytes(String group) {
         return keys(group).map(keys -> keys.usage().bytes()).orElse(0L);
     }

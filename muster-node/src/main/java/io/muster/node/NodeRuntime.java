@@ -9,7 +9,7 @@ import io.muster.Host;
 import io.muster.Requests;
 import io.muster.codes.NodeCodes;
 import io.muster.node.admin.Administrator;
-import io.muster.node.admin.TemporaryMembers;
+import io.muster.node.admin.AutomaticRemoval;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
@@ -57,7 +57,7 @@ final class NodeRuntime implements RunningNode {
     private final Host host;
     private final NodeNetwork network;
     private final Administrator administration;
-    private final TemporaryMembers temporaryMembers;
+    private final AutomaticRemoval removal;
     private final EventHub events;
     private final CallLimiter admission;
     private final ThreadShutdown threadShutdown;
@@ -68,7 +68,7 @@ final class NodeRuntime implements RunningNode {
             NodeWiring.Shared shared,
             MetricsCollector metrics,
             Administrator administration,
-            TemporaryMembers temporaryMembers,
+            AutomaticRemoval removal,
             CallLimiter admission,
             ThreadShutdown threadShutdown) {
         this.network = shared.network();
@@ -78,12 +78,12 @@ final class NodeRuntime implements RunningNode {
         this.parts = parts;
         this.metrics = metrics;
         this.administration = administration;
-        this.temporaryMembers = temporaryMembers;
+        this.removal = removal;
         this.admission = admission;
         this.threadShutdown = threadShutdown;
         this.health = parts.health();
         this.earlySnapshots = new EarlySnapshots(parts, closing::get);
-        events.describe(id(), List.copyOf(parts.table().staticGroups().keySet()));
+        events.describe(id(), parts.table().names());
         this.stoppingPeers = new StoppingPeers(requests, parts.environment(), health::isStopAnnounced);
     }
 
@@ -208,7 +208,7 @@ final class NodeRuntime implements RunningNode {
             await(this::busy, drained);
             // leave() and QuorumHold have their own deadlines, so their time is added to the shutdown deadline.
             long began = parts.environment().nanoTime();
-            if (!temporaryMembers.leave()) {
+            if (!removal.leave()) {
                 new QuorumHold(parts, stoppingPeers, host).await();
             }
             deadline += parts.environment().nanoTime() - began;

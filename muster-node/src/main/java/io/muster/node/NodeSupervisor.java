@@ -15,7 +15,6 @@ import io.muster.node.components.NodeComponents;
 import io.muster.node.events.EventHub;
 import io.muster.node.groups.ClientDirectory;
 import io.muster.node.groups.GenerationChanges;
-import io.muster.node.groups.GroupReconciler;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.ShardDirectory;
 import io.muster.node.heap.HeapMonitor;
@@ -44,6 +43,7 @@ import io.muster.wire.Hello;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -52,6 +52,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +104,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     private @Nullable Repairs repairs;
     private @Nullable GenerationChanges generations;
     private final FailureDetector failureDetector;
-    private @Nullable GroupReconciler reconciler;
+    private final List<LongConsumer> tickers = new ArrayList<>();
     private @Nullable ShardDirectory directory;
     private @Nullable ClientDirectory clientDirectory;
     private @Nullable HeapMonitor heap;
@@ -142,16 +143,12 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
                 : null;
     }
 
-    /**
-     * Connects the supervisor to the node's components, before the threads start. {@code groups} is null if groups
-     * cannot be created at run time.
-     */
+    /** Connects the supervisor to the node's components, before the threads start. */
     void begin(
             NodeComponents all,
             NodeThreads ownThreads,
             Repairs ofGroups,
             GenerationChanges changes,
-            @Nullable GroupReconciler groups,
             @Nullable ShardDirectory shards,
             ClientDirectory forClients) {
         clientDirectory = forClients;
@@ -160,16 +157,20 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         threads = ownThreads;
         repairs = ofGroups;
         generations = changes;
-        reconciler = groups;
+
         peerAdmission.clockGuard().begin(all::voters, transport::send);
-        failureDetector.tolerate(
-                TickClock.spreadNanos(all.table().staticGroups().size()) / 2);
+        failureDetector.tolerate(TickClock.spreadNanos(all.table().names().size()) / 2);
         updateMembers(all, 0);
     }
 
     /** Sets the monitor of a member that stores state, before the threads start. */
     void watch(HeapMonitor monitor) {
         heap = monitor;
+    }
+
+    /** Adds a task that gets the time of each tick, before the threads start. */
+    void onTick(LongConsumer ticker) {
+        tickers.add(ticker);
     }
 
     /**
@@ -227,8 +228,8 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
                     .map(Map.Entry::getValue)
                     .toList());
         }
-        if (reconciler != null) {
-            reconciler.tick(now);
+        for (LongConsumer ticker : tickers) {
+            ticker.accept(now);
         }
         tickHeap(now);
         ticks += parts == null || unchecked.hasNext() ? 0 : elapsed;

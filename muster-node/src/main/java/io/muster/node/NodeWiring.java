@@ -4,15 +4,17 @@ import io.muster.MusterConfig;
 import io.muster.config.StorageKeys;
 import io.muster.log.LogStore;
 import io.muster.node.admin.Administrator;
+import io.muster.node.admin.AutomaticRemoval;
 import io.muster.node.admin.MembershipRequests;
 import io.muster.node.admin.ShardMover;
-import io.muster.node.admin.TemporaryMembers;
 import io.muster.node.backup.RemoteSnapshots;
 import io.muster.node.backup.SnapshotLender;
 import io.muster.node.backup.WritePauses;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LoopRequest;
+import io.muster.node.catalog.CatalogAgent;
+import io.muster.node.catalog.UnusedGroups;
 import io.muster.node.client.StatusView;
 import io.muster.node.client.Watches;
 import io.muster.node.clock.TickClock;
@@ -30,7 +32,6 @@ import io.muster.node.groups.NodeAccess;
 import io.muster.node.groups.NodeHost;
 import io.muster.node.groups.ShardDirectory;
 import io.muster.node.groups.StateFactory;
-import io.muster.node.groups.UnusedGroups;
 import io.muster.node.heap.HeapMonitor;
 import io.muster.node.heap.NodeTopology;
 import io.muster.node.heap.PauseAnnouncer;
@@ -64,6 +65,7 @@ import io.muster.node.storage.KeptSnapshots;
 import io.muster.node.storage.LogMaintenance;
 import io.muster.node.storage.LogWriter;
 import io.muster.node.storage.NodeStorage;
+import io.muster.node.storage.ReplicaFloors;
 import io.muster.node.telemetry.NodeHealth;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.node.telemetry.NodeMetrics;
@@ -79,10 +81,13 @@ import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -116,6 +121,7 @@ final class NodeWiring {
             CopyPause pause,
             Map<String, Watches> watches) {}
 
+    private final AtomicLong loggedAtLastSnapshot = new AtomicLong();
     private final MusterConfig config;
     private final NodeEnvironment environment;
     private final RandomGenerator random;
@@ -178,9 +184,11 @@ final class NodeWiring {
         FailedWrites failedWrites = new FailedWrites(access, storage.files());
         KeptSnapshots kept = new KeptSnapshots(storage.files(), config.node(), environment.clock());
         StateFactory states = new StateFactory(access, builds, kept, failedWrites);
-        GroupFactory factory = new GroupFactory(access, states, ids.size(), clock, admission, random, view);
-        GroupTable table =
-                new GroupTable(staticGroups(factory, storage, ids), application.catalog, application.kinds.keySet());
+        Set<String> declared = new LinkedHashSet<>(ids.keySet());
+        declared.remove(GroupIds.CATALOG_NAME);
+        GroupFactory factory = new GroupFactory(access, states, declared.size(), clock, admission, random, view);
+        GroupTable table = new GroupTable(
+                staticGroups(factory, storage, ids), application.catalog, application.kinds.keySet(), peerAdmission);
         failedWrites.serve(table);
         Releases releases = releases(table.staticGroups(), access, storage, outlines);
         NodeComponents parts =
@@ -191,17 +199,12 @@ final class NodeWiring {
                 new NodeHistory(table.staticGroups(), access, duties.history, builds, outlines, application.container);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, parts::endpoints);
-        UnusedGroups unused = new UnusedGroups(access, storage.log(), ids.values());
-        peerAdmission.report(() -> GenerationChanges.established(table), unused::terms, unused::onReported);
-        ShardDirectory directory = ShardDirectory.open(access, table, view, storage);
-        supervisor.begin(
-                parts,
-                threads,
-                repairs,
-                new GenerationChanges(access, storage, failure -> supervisor.fail(NodeHealth.Part.NODE, failure)),
-                reconciler(factory, table, storage),
-                directory,
-                clients(access, parts, router));
+        peerAdmission.report(() -> GenerationChanges.established(table), GroupIds.hash(ids.keySet()));
+        ReplicaFloors floors = ReplicaFloors.read(storage.files());
+        ShardDirectory directory = ShardDirectory.open(access, table, storage, floors);
+        var generations = new GenerationChanges(
+                access, storage, floors, failure -> supervisor.fail(NodeHealth.Part.NODE, failure));
+        supervisor.begin(parts, threads, repairs, generations, directory, clients(access, parts, router));
         watchLimits(parts, supervisor);
         MetricsCollector metrics = new MetricsCollector(parts, transport, shared.network, admission, storage.log());
         RemoteSnapshots snapshots = exchangeSnapshots(parts, metadata.current().incarnation());
@@ -209,11 +212,13 @@ final class NodeWiring {
         var administration =
                 new Administrator(parts, members, snapshots, shared.events, history, adoption, failedWrites);
         opened = new NodePort.Opened(parts, administration);
-        var temporaryMembers = new TemporaryMembers(parts, shared.requests, shared.host, members::removeTemporary);
-        temporaryMembers.start();
+        var removal = new AutomaticRemoval(parts, shared.requests, shared.host, members);
+        if (!config.client()) {
+            supervisor.onTick(catalogAgent(parts, factory, storage, generations, outlines)::tick);
+            supervisor.onTick(removal.start());
+        }
         var shutdown = new ThreadShutdown(parts, threads, metadata, builds, storage.release());
-        RunningNode node =
-                new NodeRuntime(parts, shared, metrics, administration, temporaryMembers, admission, shutdown);
+        RunningNode node = new NodeRuntime(parts, shared, metrics, administration, removal, admission, shutdown);
         launch(parts, threads, storage, () -> first.accept(node));
         return node;
     }
@@ -324,14 +329,22 @@ final class NodeWiring {
         parts.releases().start();
     }
 
-    private @Nullable GroupReconciler reconciler(GroupFactory factory, GroupTable table, NodeStorage storage) {
-        GroupCatalog known = application.catalog;
-        LocalGroup list = table.staticGroups().get(GroupIds.CATALOG_NAME);
-        if (known == null || list == null) {
-            return null;
-        }
-        known.begin(list.state()::members);
-        return new GroupReconciler(factory, table, known, list, storage, application.kinds);
+    private CatalogAgent catalogAgent(
+            NodeComponents parts,
+            GroupFactory factory,
+            NodeStorage storage,
+            GenerationChanges generations,
+            OutlineFile outlines) {
+        List<Integer> running = parts.groups().values().stream()
+                .map(group -> group.driver().id())
+                .toList();
+        return new CatalogAgent(
+                parts,
+                shared.requests,
+                generations,
+                new GroupReconciler(factory, parts.table(), storage, application.kinds),
+                new UnusedGroups(factory.node(), storage, running),
+                outlines.names());
     }
 
     /** The work loops of the node's threads other than the event loop. */
@@ -378,6 +391,7 @@ final class NodeWiring {
                     applyProgress);
             scheduler.identify(NodeKey.of(config.node().id()));
             scheduler.respect(context.previousBuild());
+            scheduler.share(loggedAtLastSnapshot);
             scheduler.holdTo(StorageKeys.explicitThresholds(config));
             return new Applier(
                     inbox.events(),

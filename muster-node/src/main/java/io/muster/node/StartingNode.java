@@ -269,7 +269,7 @@ final class StartingNode implements RunningNode {
     @Override
     public SortedMap<String, Long> metrics() {
         RunningNode node = opened;
-        return node == null ? new TreeMap<>() : node.metrics();
+        return node == null ? new TreeMap<>(assembly.metrics().values()) : node.metrics();
     }
 
     @Override

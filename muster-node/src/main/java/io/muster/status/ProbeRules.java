@@ -3,6 +3,7 @@ package io.muster.status;
 import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
 import io.muster.codes.NodeCodes;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of the liveness and the startup probe. The rule of readiness is {@link ClusterStatus#reason}. */
@@ -25,6 +26,13 @@ public final class ProbeRules {
             case STARTING, RECOVERING, HALTED -> false;
             case RUNNING, STOPPING, STOPPED -> true;
         };
+    }
+
+    /** Returns why a node has not replayed its log, such as a peer that it waits for, or null. */
+    public static @Nullable String notStarted(ClusterStatus status) {
+        return recovered(status.phase())
+                ? null
+                : Objects.requireNonNullElse(status.reason(), "the phase is " + status.phase());
     }
 
     /** Returns the message for a thread without progress for {@code muster.health.stuck-after}, or null. */

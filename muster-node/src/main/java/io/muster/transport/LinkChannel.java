@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * peer is authenticated, this channel delivers nothing and accepts nothing.
  */
 final class LinkChannel implements WritableByteChannel {
+    private static final String ROLLOUT = ". To add TLS node by node, set muster.tls.mode=optional until all have it";
+
     private final SocketChannel socket;
     private final SelectionKey key;
     private final @Nullable TransportSecurity security;
@@ -112,14 +114,14 @@ final class LinkChannel implements WritableByteChannel {
         }
         if (dial != null) {
             throw new TlsFailure(
-                    TlsFailure.Kind.PLAIN, "the peer does not use TLS; give it the secret or a certificate");
+                    TlsFailure.Kind.PLAIN, "the peer does not use TLS; give it the secret or a certificate" + ROLLOUT);
         }
         // A rejected peer gets a goodbye in plain text, and none of its bytes are parsed.
         plain = true;
         if (!security.allowsPlain()) {
             throw new TlsFailure(
                     TlsFailure.Kind.PLAIN,
-                    "TLS is required; set muster.auth.secret or a certificate on the connecting node");
+                    "TLS is required; set muster.auth.secret or a certificate on the connecting node" + ROLLOUT);
         }
         target.put(first.flip());
         return 1;

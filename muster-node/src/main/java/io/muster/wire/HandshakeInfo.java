@@ -29,9 +29,9 @@ import java.util.Set;
  *     {@link io.muster.spi.CommandHandler#commands}); empty if not reported, as in the response to a probe
  * @param clockMillis its time of day, or 0 if it does not accept {@link DirectCall.Clock}
  * @param traits what it knows of its cluster's origin
- * @param groupTerms terms by group id. In the response to a probe, those of its groups that have begun again or were
- *     recovered; otherwise those of the stored groups that its build lacks
+ * @param groupTerms in the response to a probe: the terms of its groups that are beyond their first generation, by id
  * @param places the id of the group in which its build keeps each bean or state machine, by the hash of its name
+ * @param groups in a probe and its response: a hash of the names of its build's groups, or 0 if not reported
  */
 public record HandshakeInfo(
         long directoryId,
@@ -51,7 +51,8 @@ public record HandshakeInfo(
         long clockMillis,
         ClusterTraits traits,
         Map<Integer, Long> groupTerms,
-        Map<Integer, Long> places) {
+        Map<Integer, Long> places,
+        long groups) {
     /**
      * The maximum number of replicated command types that a node lists as supported in its handshake. The list must fit
      * in the handshake frame.
@@ -164,7 +165,8 @@ public record HandshakeInfo(
             0,
             ClusterTraits.NONE,
             Map.of(),
-            Map.of());
+            Map.of(),
+            0);
 
     /** Copies the lists and validates the values, which may come from an untrusted peer. */
     public HandshakeInfo {

@@ -23,7 +23,8 @@ import java.util.function.Supplier;
  * |length|93|CC 01|CE crc| map {min, max, cluster (bin 16), name, node, key, inc, lane, to, maxFrame, maxEntry,
  *                                beat, election, schema, format, data, starts, at, leads, wish, knows, members,
  *                                voters, witness, yours, labels, lives, commands (bin, 4 bytes each),
- *                                requests, clock, level, heap, traits, terms, places (bin, 4 + 8 bytes each)}
+ *                                requests, clock, level, heap, traits, terms, places (bin, 4 + 8 bytes each),
+ *                                groups}
  * </pre>
  *
  * <p>{@code crc} is the CRC32C of the map. {@code to} and all keys from {@code beat} on are optional.
@@ -97,6 +98,7 @@ public final class HelloCodec {
                 + (info.peerDirectoryId() != 0 ? 1 : 0)
                 + (info.groupTerms().isEmpty() ? 0 : 1)
                 + (info.places().isEmpty() ? 0 : 1)
+                + (info.groups() == 0 ? 0 : 1)
                 + (info.labels().isEmpty() ? 0 : 1)
                 + (info.incarnations().isEmpty() ? 0 : 1)
                 + (info.commands().isEmpty() ? 0 : 1);
@@ -146,6 +148,9 @@ public final class HelloCodec {
         }
         put(packer, "terms", info.groupTerms());
         put(packer, "places", info.places());
+        if (info.groups() != 0) {
+            put(packer, "groups", info.groups());
+        }
     }
 
     private static void put(Packer packer, String key, Map<Integer, Long> values) {
@@ -227,6 +232,7 @@ public final class HelloCodec {
                         "yours",
                         "clock",
                         "traits",
+                        "groups",
                         "format" -> fields.put(key, in.integer());
                 case "members", "labels" -> fields.put(key, list(in, in::string));
                 case "lives" -> fields.put(key, list(in, in::integer));
@@ -314,7 +320,8 @@ public final class HelloCodec {
                 (long) fields.getOrDefault("clock", 0L),
                 ClusterTraits.of((long) fields.getOrDefault("traits", 0L)),
                 (Map<Integer, Long>) fields.getOrDefault("terms", Map.of()),
-                (Map<Integer, Long>) fields.getOrDefault("places", Map.of()));
+                (Map<Integer, Long>) fields.getOrDefault("places", Map.of()),
+                (long) fields.getOrDefault("groups", 0L));
     }
 
     private static int count(Map<String, Object> fields, String key) {

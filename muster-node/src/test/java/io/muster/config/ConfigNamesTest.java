@@ -54,8 +54,7 @@ class ConfigNamesTest {
                 "fast"));
         assertEquals("MUSTER-1501", problem.code());
         assertTrue(problem.text().contains("did you mean " + right + "?"), problem.text());
-        assertTrue(
-                read(right, "x", "MUSTER_PORT", "tcp://10.0.0.1:9993").errors().isEmpty());
+        assertEquals(List.of(), read("MUSTER_PORT", "tcp://10.0.0.1:9993").errors());
     }
 
     @ParameterizedTest

@@ -83,7 +83,6 @@ class ConfigSpellingTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            muster.peers | n1=h1:9993,n2=h2:9993, | n1=h1:9993,n2=h2:9993
             muster.peers | [n1=h1:9993, n2=h2:9993] | n1=h1:9993,n2=h2:9993
             muster.peers | ["n1=h1:9993", "n2=h2:9993"] | n1=h1:9993,n2=h2:9993
             muster.peers | "n1=h1:9993","n2=h2:9993" | n1=h1:9993,n2=h2:9993
@@ -110,8 +109,8 @@ class ConfigSpellingTest {
             muster.preset | dev | development
             muster.preset | test | testing
             muster.preset | PROD | production
-            muster.autopilot.dead-after | never | ''
-            muster.autopilot.dead-after | false | ''
+            muster.autopilot.dead-after | never | off
+            muster.autopilot.dead-after | false | off
             muster.disk.low-watermark | off | 0%
             muster.bootstrap.join | false | auto
             muster.data.dir | file:///var/my%20data | /var/my data
@@ -268,8 +267,10 @@ class ConfigSpellingTest {
         try (Cluster cluster = Cluster.of(directory, 2).initialVoters(1)) {
             cluster.start(0);
             cluster.leader();
+            cluster.stop(0);
             String peers = "n1=" + cluster.address(0) + ",n2=" + cluster.address(1);
             Cluster.Member added = cluster.initialVoters(2).with(PEERS, peers).start(1);
+            cluster.start(0);
             cluster.awaitVoters(2);
             added.write("a");
             assertEquals(List.of("a"), cluster.get(0).read());

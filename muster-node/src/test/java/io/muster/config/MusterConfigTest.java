@@ -331,7 +331,7 @@ class MusterConfigTest {
     @Test
     void configuringPeersRequiresANodeIdThatIsInThePeerList() {
         assertEquals("MUSTER-1504", only(read("muster.peers", THREE)).code());
-        assertEquals("MUSTER-1504", only(read("muster.discovery.dns", "x")).code());
+        assertEquals(List.of(), read("muster.discovery.dns", "x").errors(), "the host name is the id");
         MusterConfig.Problem missing = only(read("muster.peers", THREE, "muster.node.id", "n4"));
         assertEquals("MUSTER-1505", missing.code());
         assertTrue(missing.text().contains("'n4'"), missing.text());

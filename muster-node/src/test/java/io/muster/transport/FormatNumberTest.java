@@ -45,7 +45,8 @@ class FormatNumberTest {
                         0,
                         ClusterTraits.NONE,
                         Map.of(),
-                        Map.of())));
+                        Map.of(),
+                        0)));
     }
 
     private static Hello received(Hello sent) {

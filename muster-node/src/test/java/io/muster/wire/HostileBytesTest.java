@@ -125,7 +125,8 @@ class HostileBytesTest {
                 0,
                 ClusterTraits.NONE,
                 Map.of(),
-                Map.of());
+                Map.of(),
+                0);
         Hello hello = Hellos.with(greeting.hello(), info);
         assertEquals(hello, HelloCodec.decode(HelloCodec.encode(hello, FrameKind.HELLO)));
     }

@@ -177,7 +177,8 @@ public final class Samples {
                                 0,
                                 ClusterTraits.NONE,
                                 Map.of(),
-                                Map.of())));
+                                Map.of(),
+                                0)));
         all.put(
                 "hello-named",
                 hello(
@@ -200,7 +201,8 @@ public final class Samples {
                                 0,
                                 ClusterTraits.NONE,
                                 Map.of(),
-                                Map.of())));
+                                Map.of(),
+                                0)));
         all.put("hello-voter", voterHello());
         all.putAll(hellosOfLaterVersions());
         return all;
@@ -227,7 +229,8 @@ public final class Samples {
                         0,
                         ClusterTraits.NONE,
                         Map.of(),
-                        Map.of()));
+                        Map.of(),
+                        0));
     }
 
     private static Map<String, byte[]> hellosOfLaterVersions() {
@@ -258,7 +261,8 @@ public final class Samples {
                                 1_800_000_000_000L,
                                 ClusterTraits.NONE,
                                 Map.of(),
-                                Map.of())));
+                                Map.of(),
+                                0)));
         return all;
     }
 
@@ -285,7 +289,8 @@ public final class Samples {
                         0,
                         ClusterTraits.NONE,
                         Map.of(),
-                        Map.of()));
+                        Map.of(),
+                        0));
     }
 
     private static byte[] hello(FrameKind kind, HandshakeInfo info) {

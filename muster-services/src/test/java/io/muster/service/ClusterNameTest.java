@@ -85,6 +85,22 @@ class ClusterNameTest {
     }
 
     @Test
+    void aRenamedClusterKeepsTheNameThatItsDatabaseKnows() {
+        try (Services services = Services.start(node("n1").property(NAME, "shop"), Service.LOCKS)) {
+            services.useDataSource(DATABASE);
+        }
+        try (Services services = Services.start(node("n1").property(NAME, "store"), Service.LOCKS)) {
+            assertRefused("external-name=shop", () -> services.useDataSource(DATABASE));
+        }
+        assertRefused(
+                "external-name=shop", node("n1").property(NAME, "store").property(TEMPORAL, "127.0.0.1:1")::start);
+        try (Services services = Services.start(
+                node("n1").property(NAME, "store").property("muster.cluster.external-name", "shop"), Service.LOCKS)) {
+            services.useDataSource(DATABASE);
+        }
+    }
+
+    @Test
     void aRestoreNeedsNoName() {
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         try (Services services = Services.start(node("n1"), Service.LOCKS)) {

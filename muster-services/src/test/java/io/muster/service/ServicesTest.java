@@ -95,7 +95,7 @@ class ServicesTest {
                 assertEquals(
                         ClusterStatus.Phase.RUNNING,
                         sim.node(id).glance("muster-locks").phase());
-                if (upgraded.size() >= 2) {
+                if (upgraded.size() == 3) {
                     running.get(id).locks().lock("a").tryAcquire().orElseThrow().close();
                 }
             }

@@ -121,7 +121,7 @@ final class Workers implements WorkflowRun.Listener {
             return Driver.IDLE;
         }
         // A node that has not joined its cluster cannot know whether that is a paused copy.
-        if (node.glance(node.groups().getFirst()).lastIndex() == 0
+        if (node.groups().stream().allMatch(group -> node.glance(group).lastIndex() == 0)
                 || catalog.held()
                 || Waits.left(node.host(), notBefore).isPositive()) {
             return FIRST_LOOK;

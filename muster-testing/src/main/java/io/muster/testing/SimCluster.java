@@ -1,6 +1,7 @@
 package io.muster.testing;
 
 import io.muster.MusterNode;
+import io.muster.node.storage.GroupIds;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Message;
 import io.muster.spi.RunningNode;
@@ -242,9 +243,13 @@ public final class SimCluster {
 
     /**
      * Makes the simulated network drop every Raft message that matches the predicate, until the test calls {@code
-     * clearFilters()} on the network.
+     * clearFilters()} on the network. The messages of the catalog pass.
      */
     public void drop(Predicate<Message> dropped) {
+        dropWithCatalog(message -> message.group() != GroupIds.CATALOG && dropped.test(message));
+    }
+
+    private void dropWithCatalog(Predicate<Message> dropped) {
         world.network()
                 .filter((from, to, frame) -> !Frames.isMessage(frame)
                         || !dropped.test(Frames.message(
@@ -257,7 +262,7 @@ public final class SimCluster {
      * @param candidate the only node that can be elected
      */
     public void onlyCandidate(SimNode candidate) {
-        drop(message -> message instanceof Message.Vote && message.from() != candidate.key());
+        dropWithCatalog(message -> message instanceof Message.Vote && message.from() != candidate.key());
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.node.storage.GroupIds;
 import io.muster.raft.quorum.Electorate;
 import io.muster.testing.load.Caller;
 import io.muster.testing.sim.SimData;
@@ -76,6 +77,10 @@ class DataLossScenarioTest {
         SimNode wiped = cluster.otherThan(leader);
         SimNode next = cluster.otherThan(leader, wiped);
         cluster.run(1_000);
+        leader.call(running -> {
+            running.administration().transfer(GroupIds.CATALOG_NAME, leader.name(), Duration.ofSeconds(5));
+            return true;
+        });
         cluster.world().network().cut(wiped.index(), next.index());
         comeBackEmpty(cluster, leader, wiped);
         cluster.await("its vote to count again", 5_000, () -> votes(leader, wiped));

@@ -43,7 +43,7 @@ class FailpointScenarioTest {
     })
     void aSnapshotTransferCompletesAlthoughAParticipatingNodeCrashes(Failpoint place, Part part) {
         for (SimDisk.Loss loss : SimDisk.Loss.values()) {
-            SimCluster cluster = SimCluster.start(82, THREE);
+            SimCluster cluster = SimCluster.start(83, THREE);
             Caller caller = cluster.caller();
             SimNode leader = cluster.leader();
             SimNode receiver = cluster.otherThan(leader);

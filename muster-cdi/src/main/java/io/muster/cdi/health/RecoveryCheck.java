@@ -6,6 +6,7 @@ import io.muster.status.ProbeRules;
 import io.muster.status.StatusReport;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
@@ -32,16 +33,16 @@ public class RecoveryCheck implements HealthCheck {
     public HealthCheckResponse call() {
         HealthCheckResponseBuilder response = HealthCheckResponse.named("muster-recovery");
         try {
-            boolean recovered = true;
-            for (String group : cluster.groups()) {
-                recovered &= ProbeRules.recovered(cluster.glance(group).phase());
-            }
+            String reason = cluster.groups().stream()
+                    .flatMap(group -> Stream.ofNullable(ProbeRules.notStarted(cluster.glance(group))))
+                    .findFirst()
+                    .orElse(null);
             StatusData.add(response, new StatusReport(cluster.glance()).healthData());
-            return response.status(recovered).build();
+            return StatusData.answer(response, reason);
         } catch (NotReadyException e) {
-            return response.withData("phase", e.phase().name())
-                    .status(ProbeRules.recovered(e.phase()))
-                    .build();
+            return StatusData.answer(
+                    response.withData("phase", e.phase().name()),
+                    ProbeRules.recovered(e.phase()) ? null : e.getMessage());
         }
     }
 }

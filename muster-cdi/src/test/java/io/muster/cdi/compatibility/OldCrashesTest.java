@@ -34,8 +34,17 @@ class OldCrashesTest {
 
     private static final long WRITES = 130;
 
+    private static final String ADDED = "added";
+
     @TempDir
     Path root;
+
+    static final class Echo implements StateMachine<String, String> {
+        @Override
+        public String apply(String text, ApplyContext context) {
+            return text;
+        }
+    }
 
     @ParameterizedTest
     @FieldSource("RELEASES")
@@ -63,14 +72,31 @@ class OldCrashesTest {
         try (URLClassLoader program = unpack(commit)) {
             var sum = (StateMachine<?, ?>)
                     program.loadClass("killed.Sum").getConstructor().newInstance();
-            MusterNode.Builder builder =
-                    MusterNode.builder().nodeId("n1").host("127.0.0.1").port(0).group(DEFAULT_GROUP, sum);
+            MusterNode.Builder builder = MusterNode.builder()
+                    .nodeId("n1")
+                    .host("127.0.0.1")
+                    .port(0)
+                    .group(DEFAULT_GROUP, sum)
+                    .group(ADDED, new Echo());
             properties("machine").forEach(builder::property);
             try (MusterNode node = builder.start()) {
                 awaitReady(node::status);
                 assertEquals(
                         WRITES * (WRITES + 1) / 2, node.group(DEFAULT_GROUP).<Long>write(0L, TIMEOUT));
+                assertEquals(ADDED, node.group(ADDED).write(ADDED, TIMEOUT), "the cluster has got its catalog");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void aSingleNodeGetsItsCatalogAlsoWithNoneOfItsGroups(String commit) throws Exception {
+        Archives.unpack(commit + "/killed.zip", root);
+        MusterNode.Builder builder =
+                MusterNode.builder().nodeId("n1").host("127.0.0.1").port(0).group(ADDED, new Echo());
+        properties("machine").forEach(builder::property);
+        try (MusterNode node = builder.start()) {
+            assertEquals(ADDED, node.group(ADDED).write(ADDED, TIMEOUT));
         }
     }
 

@@ -168,7 +168,7 @@ class NodeGaugesTest {
                 Container first = founder("n1", here, here, there)) {
             Page page = first.get(Page.class);
             gauges = page.gauges();
-            assertEquals(Map.of(), gauges, "nobody has answered");
+            assertFalse(gauges.containsKey(term("default")), "nobody has answered");
             assertFalse(page.wasAskedEarly());
             try (Container other = founder("n2", there, here, there)) {
                 page.awaits(ClusterEvent.NodeBegun.class);

@@ -59,7 +59,6 @@ final class RetirementRun implements AutoCloseable {
         String entries = random.nextBoolean() ? "100000" : "" + random.nextInt(5, 20);
         sim = SimNodes.builder(seed)
                 .nodes(random.nextInt(4) == 0 ? 5 : 3)
-                .prepare(world -> world.allowRetirement(DEFAULT_GROUP))
                 .property("muster.limits.command-size", "8KiB")
                 .property("muster.log.segment-size", "64KiB")
                 .property("muster.election-timeout", "1s")

@@ -5,17 +5,16 @@ import io.muster.Group;
 import io.muster.GroupException;
 import io.muster.GroupException.Reason;
 import io.muster.MusterNode;
+import io.muster.StorageException;
 import io.muster.log.LogOptions;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.MemberInfo;
-import io.muster.node.storage.GroupIds;
 import io.muster.raft.Membership;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
@@ -47,6 +46,10 @@ final class GroupRegistrar {
                     + ": register it with MusterNode.builder().kind(..)");
         }
         requireFreeName(name);
+        StorageException full = parts.health().full(null, () -> false);
+        if (full != null) {
+            throw full;
+        }
         long deadline = now() + timeout.toNanos();
         GroupCatalog.Answer answer = tryCreate(name, kind, deadline);
         while (answer.verdict() == GroupCatalog.Verdict.ENDING || answer.verdict() == GroupCatalog.Verdict.CHANGED) {
@@ -94,8 +97,8 @@ final class GroupRegistrar {
      * node's copy includes all committed changes.
      */
     private GroupCatalog currentCatalog(String name, long deadline) {
-        catalogGroup().handle().catchUp(Duration.ofNanos(remainingNanos(name, deadline)));
-        return Objects.requireNonNull(table.catalog());
+        table.catalogGroup().handle().catchUp(Duration.ofNanos(remainingNanos(name, deadline)));
+        return table.catalog();
     }
 
     private long remainingNanos(String name, long deadline) {
@@ -121,7 +124,8 @@ final class GroupRegistrar {
     }
 
     void delete(String name, Duration timeout) {
-        if (table.catalog() == null) {
+        if (parts.config().client()
+                || (table.kinds().isEmpty() && !table.catalog().groups().containsKey(name))) {
             requireFreeName(name);
             return;
         }
@@ -178,12 +182,8 @@ final class GroupRegistrar {
         return all;
     }
 
-    private LocalGroup catalogGroup() {
-        return Objects.requireNonNull(table.staticGroups().get(GroupIds.CATALOG_NAME));
-    }
-
     private GroupCatalog.Answer ask(String name, GroupCatalog.Order order, long deadline) {
-        return catalogGroup().handle().write(order, Duration.ofNanos(remainingNanos(name, deadline)));
+        return table.catalogGroup().handle().write(order, Duration.ofNanos(remainingNanos(name, deadline)));
     }
 
     private long now() {

@@ -84,7 +84,7 @@ final class LocalErasure {
 
     List<Holder> run() {
         parts.groups().forEach((name, group) -> {
-            if (group.handle().isLocal()) {
+            if (group.handle().isLocal() && parts.table().hasMembers(group)) {
                 targets.add(new Target(name, group));
             }
         });

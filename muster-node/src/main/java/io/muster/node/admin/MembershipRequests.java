@@ -8,12 +8,16 @@ import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.ReadTimeoutException;
 import io.muster.config.ClosedPort;
+import io.muster.config.PermanentMembers;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
+import io.muster.node.groups.ClusterRecord;
+import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.membership.AdminRequest;
+import io.muster.node.membership.MemberAlignment;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.telemetry.NodeLogger;
@@ -25,10 +29,16 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,8 +92,78 @@ public final class MembershipRequests {
         }
         changes.stream()
                 .filter(change -> change.kind() == MemberChange.Kind.REMOVE)
-                .forEach(change -> TemporaryMembers.checkRemovable(parts, change.id()));
-        change(changes, deadline(timeout), false);
+                .forEach(change -> AutomaticRemoval.checkRemovable(parts, change.id()));
+        changeAsOperator(changes, deadline(timeout), false);
+    }
+
+    /** Records in the catalog that a removed node must not join by itself, and that an added one may. */
+    private void changeAsOperator(List<MemberChange> changes, long deadline, boolean begun) {
+        check(changes);
+        GroupCatalog.Resize order = parts.clusterSize() == 0 ? null : resize(changes);
+        if (order == null) {
+            change(AdminRequest.members(changes), deadline, begun);
+            return;
+        }
+        ClusterRecord before = parts.table().catalog().cluster();
+        LocalGroup catalog = parts.table().catalogGroup();
+        var _ = known(catalog, AdminRequest.members(changes), deadline, begun);
+        catalog.handle().write(order, parts.config().calls().writeTimeout());
+        try {
+            change(AdminRequest.members(changes), deadline, begun);
+        } catch (MembershipException e) {
+            if (e.reason() != MembershipException.Reason.UNFINISHED) {
+                Map<Long, Long> removed = new TreeMap<>(order.removed());
+                removed.replaceAll((key, _) -> before.removed().getOrDefault(key, 0L));
+                // A lost write only leaves the size lower, and a later removal of these nodes final.
+                var _ = catalog.handle()
+                        .writeAsync(
+                                new GroupCatalog.Resize(before.size(), removed),
+                                parts.config().calls().writeTimeout());
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the command that records some changes in the catalog, or null if they need none. */
+    private GroupCatalog.@Nullable Resize resize(List<MemberChange> changes) {
+        ClusterRecord cluster = parts.table().catalog().cluster();
+        Membership members = parts.table().catalogGroup().status().membership();
+        Set<Long> voters = members.members().stream()
+                .filter(MemberAlignment::votes)
+                .map(Membership.Member::key)
+                .collect(Collectors.toCollection(TreeSet::new));
+        Map<Long, Long> removed = new TreeMap<>();
+        for (MemberChange change : changes) {
+            long key = NodeKey.of(change.id());
+            Membership.Member member = members.member(key);
+            long logged = member == null ? 0 : MemberInfo.of(member).directoryId();
+            switch (change.kind()) {
+                case REMOVE -> {
+                    voters.remove(key);
+                    // A temporary member always returns.
+                    if (!PermanentMembers.of(parts.config()).excludes(change.id())) {
+                        removed.put(
+                                key,
+                                logged != 0
+                                        ? logged
+                                        : parts.context()
+                                                .peerAdmission()
+                                                .peerRegistry()
+                                                .directoryId(key));
+                    }
+                }
+                case ADD, ADD_LEARNER -> removed.put(key, 0L);
+                case PROMOTE -> voters.add(key);
+                case DEMOTE -> voters.remove(key);
+            }
+        }
+        boolean removes = changes.stream().anyMatch(change -> change.kind() == MemberChange.Kind.REMOVE);
+        int size = removes ? Math.clamp(voters.size(), ClusterRecord.SIZE_MIN, cluster.size()) : cluster.size();
+        removed.entrySet()
+                .removeIf(each -> each.getValue().equals(cluster.removed().getOrDefault(each.getKey(), 0L)));
+        return hasLeft(parts.table().catalogGroup()) || (removed.isEmpty() && size == cluster.size())
+                ? null
+                : new GroupCatalog.Resize(size, removed);
     }
 
     /**
@@ -98,7 +178,11 @@ public final class MembershipRequests {
             long deadline = deadline(parts.config().timing().electionTimeout().multipliedBy(2));
             try {
                 repeatUntil(
-                        groups.getFirst(), draw, seen -> MemberInfo.backupIdOf(seen.committed()) != 0, deadline, false);
+                        parts.table().primary(),
+                        draw,
+                        seen -> MemberInfo.backupIdOf(seen.committed()) != 0,
+                        deadline,
+                        false);
             } catch (MusterException e) {
                 LOG.log(
                         Level.INFO,
@@ -117,18 +201,53 @@ public final class MembershipRequests {
                 .orElse(0);
     }
 
-    /** Removes a temporary member that is stopping or silent. */
-    public void removeTemporary(String id, Duration timeout) {
-        change(List.of(MemberChange.remove(id)), deadline(timeout), false);
+    /** Removes a member that is stopping or silent, as long as {@code floor} voters remain. It may join again. */
+    void removeForNow(List<String> ids, int floor, Duration timeout) {
+        List<MemberChange> changes = ids.stream().map(MemberChange::remove).toList();
+        check(changes);
+        AdminRequest request = AdminRequest.members(changes).keeping(floor);
+        if (floor == 0) {
+            change(request, deadline(timeout), false);
+            return;
+        }
+        // A group that lags may still count other machines that have gone, so it must follow the catalog as a whole.
+        long deadline = deadline(timeout);
+        repeatUntil(parts.table().catalogGroup(), request, seen -> fulfilled(seen, changes), deadline, false);
+        while (deadline - parts.environment().nanoTime() > 0) {
+            List<LocalGroup> behind = parts.groups().values().stream()
+                    .filter(group -> !group.driver().placement().placed()
+                            && parts.table().hasMembers(group))
+                    .filter(group -> !fulfilled(group.status(), changes))
+                    .toList();
+            if (behind.isEmpty()) {
+                return;
+            }
+            behind.forEach(group -> askToFollow(group, deadline));
+            parts.environment().park(this, PAUSE_NANOS);
+        }
     }
 
-    /**
-     * Applies membership changes to all groups, one group after the other.
-     *
-     * <p>{@code begun} is true if an earlier step of the same API call has already changed the membership. In that case
-     * a refusal is reported as an unfinished change, so that the caller does not assume that nothing has changed.
-     */
-    private void change(List<MemberChange> changes, long deadline, boolean begun) {
+    /** Asks a group's leader for the removals that the catalog has. A leader that it has removed does not learn of them. */
+    private void askToFollow(LocalGroup group, long deadline) {
+        Membership members = group.status().membership();
+        List<MemberChange> removals =
+                MemberAlignment.towards(
+                                members, parts.table().catalogGroup().status().committed(), parts.context()::alive)
+                        .stream()
+                        .filter(change -> change.standing() == Standing.GONE)
+                        .map(change ->
+                                MemberChange.remove(MemberInfo.of(Objects.requireNonNull(members.member(change.key())))
+                                        .id()))
+                        .toList();
+        if (!removals.isEmpty() && group.status().leader() != 0) {
+            var _ = ask(
+                    group,
+                    AdminRequest.members(removals),
+                    deadline - parts.environment().nanoTime());
+        }
+    }
+
+    private void check(List<MemberChange> changes) {
         parts.requireMember();
         long distinct = changes.stream().map(MemberChange::id).distinct().count();
         if (distinct != changes.size()) {
@@ -137,8 +256,17 @@ public final class MembershipRequests {
         changes.stream()
                 .filter(change -> change.kind() == MemberChange.Kind.REMOVE)
                 .forEach(change -> mover.checkRemovable(change.id()));
-        AdminRequest adminRequest = AdminRequest.members(changes);
-        // Static groups come first, including the catalog, so that groups created later start with the new members.
+    }
+
+    /**
+     * Applies membership changes to all groups, one group after the other.
+     *
+     * <p>{@code begun} is true if an earlier step of the same API call has already changed the membership. In that case
+     * a refusal is reported as an unfinished change, so that the caller does not assume that nothing has changed.
+     */
+    private void change(AdminRequest adminRequest, long deadline, boolean begun) {
+        List<MemberChange> changes = adminRequest.changes();
+        // The catalog comes first, because the other groups follow it. They complete a change that is interrupted.
         boolean earlier = begun;
         for (LocalGroup localGroup : parts.table().commonGroups()) {
             repeatUntil(localGroup, adminRequest, seen -> fulfilled(seen, changes), deadline, earlier);
@@ -187,14 +315,16 @@ public final class MembershipRequests {
             throw new MembershipException(MembershipException.Reason.IMPOSSIBLE, "'" + id + "' cannot replace itself");
         }
         long deadline = deadline(timeout);
-        TemporaryMembers.checkRemovable(parts, old);
+        AutomaticRemoval.checkRemovable(parts, old);
         mover.checkRemovable(old);
         boolean needsAdding = parts.groups().values().stream()
-                .anyMatch(localGroup -> !localGroup.driver().placement().placed() && !votes(localGroup, id));
+                .anyMatch(localGroup -> !localGroup.driver().placement().placed()
+                        && parts.table().hasMembers(localGroup)
+                        && !votes(localGroup, id));
         if (needsAdding) {
-            change(List.of(MemberChange.addLearner(id, address)), deadline, false);
+            changeAsOperator(List.of(MemberChange.addLearner(id, address)), deadline, false);
         }
-        change(List.of(MemberChange.promote(id), MemberChange.remove(old)), deadline, needsAdding);
+        changeAsOperator(List.of(MemberChange.promote(id), MemberChange.remove(old)), deadline, needsAdding);
     }
 
     private static boolean votes(LocalGroup localGroup, String id) {

@@ -46,13 +46,7 @@ public final class ShardMover {
     }
 
     private Membership cluster() {
-        return parts.table()
-                .commonGroups()
-                .getFirst()
-                .driver()
-                .published()
-                .status()
-                .membership();
+        return parts.table().primary().status().membership();
     }
 
     private static MembershipException impossible(String code, String text) {
@@ -157,8 +151,7 @@ public final class ShardMover {
     }
 
     private List<Member> members() {
-        LocalGroup common = parts.table().commonGroups().getFirst();
-        return parts.glance(common).members();
+        return parts.glance(parts.table().primary()).members();
     }
 
     /**
@@ -185,6 +178,7 @@ public final class ShardMover {
         parts.table().staticGroups().forEach((name, group) -> {
             LeaderReport report = group.driver().placement().report();
             boolean mayHold = group.driver().placement().placed()
+                    && parts.table().hasMembers(group)
                     && (report.leader() == 0 || report.members().member(key) != null);
             // A removed node can rejoin only without its data, and the shard may be waiting for its replica.
             if (mayHold && lacksQuorum(group)) {

@@ -121,8 +121,12 @@ public final class OnlineBackup {
     }
 
     private Map<Backup.Part, GroupSnapshot> attempt(Duration pause) {
-        GroupCatalog catalog = parts.table().catalog();
+        GroupCatalog catalog =
+                parts.table().kinds().isEmpty() ? null : parts.table().catalog();
         List<LocalGroup> groups = new ArrayList<>(parts.table().staticGroups().values());
+        // A restore gives the cluster a new catalog, unless that has to list created groups.
+        groups.removeIf(
+                group -> group.isCatalog() ? catalog == null : !parts.table().hasMembers(group));
         long version = catalog == null ? 0 : addCreated(catalog, groups);
         long attempt = remote.newAttempt();
         for (LocalGroup group : groups) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class BootstrapHandshake implements HandshakePolicy {
     private final HandshakeInfo.Admission admission;
     private volatile int known = 1;
+    private volatile long groups;
     private volatile List<String> labels = List.of();
     private final NodeEnvironment environment;
     private final RecentRejections rejections = new RecentRejections();
@@ -69,11 +70,22 @@ public final class BootstrapHandshake implements HandshakePolicy {
                 0,
                 ClusterTraits.NONE,
                 Map.of(),
-                Map.of());
+                Map.of(),
+                groups);
     }
 
     boolean bootstraps() {
         return admission == HandshakeInfo.Admission.NOTHING;
+    }
+
+    /** Sets {@link HandshakeInfo#groups}, and returns this policy. */
+    public BootstrapHandshake withGroups(long hash) {
+        groups = hash;
+        return this;
+    }
+
+    long groups() {
+        return groups;
     }
 
     /** Makes this node's later handshakes announce that it holds a backup from which the cluster can be restored. */

@@ -4,11 +4,13 @@ import io.muster.MusterConfig;
 import io.muster.codes.ConfigCodes;
 import io.muster.config.ClusterName;
 import io.muster.discovery.Discovery;
+import io.muster.node.storage.GroupIds;
 import io.muster.node.storage.InitialVoters;
 import io.muster.node.storage.NodeStorage;
 import io.muster.transport.PeerAddress;
 import io.muster.transport.Transport;
 import io.muster.wire.ClusterId;
+import io.muster.wire.FormatNumber;
 import io.muster.wire.Hello;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>With discovery, exactly {@code
  * muster.bootstrap.expect} nodes must answer, and each must report that it has found the same number. So an empty DNS
  * answer never forms a cluster of one, and surplus nodes never form two clusters. A node counts itself only once
- * discovery lists it, so at most one set has the expected size. Addresses that do not answer may be stale; they delay
- * formation only briefly if they are fewer than those that answer.
+ * discovery lists it, so at most one set has the expected size. A silent address may be stale, but may also be a
+ * member behind a firewall, so it prevents the formation too.
  *
  * <p>Not thread-safe.
  */
@@ -49,12 +52,6 @@ public final class ClusterFormation implements StartupPhase {
      */
     private static final long ANSWER_TTL_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /**
-     * The number of election timeouts to wait before discovered addresses that do not answer may be ignored. The wait
-     * starts again whenever the list of addresses or the set of answering peers changes.
-     */
-    private static final int STALE_AFTER_TIMEOUTS = 5;
-
     private final MusterConfig config;
     private final boolean joins;
     private final Transport transport;
@@ -69,7 +66,7 @@ public final class ClusterFormation implements StartupPhase {
     private final Map<PeerAddress, Answer> heard = new HashMap<>();
     // Why the latest answer from an address does not count.
     private final Map<PeerAddress, String> disregarded = new HashMap<>();
-    private long changedAt;
+
     private long askAt;
     private boolean asked;
     // The id of the existing cluster that a peer has reported; unknown until then.
@@ -86,8 +83,9 @@ public final class ClusterFormation implements StartupPhase {
      * @param bootstraps whether the peer may become one of the new cluster's initial voters
      * @param counts the number of initial voters that the peer knows, or 0 if it did not report one
      * @param restores whether the peer holds a backup from which to restore the cluster
+     * @param groups the hash of its groups, or 0 if it runs the previous release
      */
-    private record Answer(String id, boolean bootstraps, int counts, boolean restores, long at) {}
+    private record Answer(String id, boolean bootstraps, int counts, boolean restores, long groups, long at) {}
 
     /**
      * Prepares to ask the configured peer addresses for their node ids, in order to bootstrap or join a cluster. {@code
@@ -122,9 +120,7 @@ public final class ClusterFormation implements StartupPhase {
     void ask(long time) {
         now = time;
         List<PeerAddress> found = discovery == null ? null : discovery.poll(now);
-        if (heard.values().removeIf(answer -> now - answer.at > ANSWER_TTL_NANOS) || found != null) {
-            changedAt = now;
-        }
+        heard.values().removeIf(answer -> now - answer.at > ANSWER_TTL_NANOS);
         if (found != null) {
             lookedUp = true;
             listed = new LinkedHashSet<>(configured.keySet());
@@ -159,7 +155,8 @@ public final class ClusterFormation implements StartupPhase {
                 ClusterName.onNewCluster(config);
             }
             NodeStorage.Origin initialVoters = NodeStorage.Origin.bootstrapping(
-                    InitialVoters.of(initialVoters()), config.node().clusterName());
+                            InitialVoters.of(initialVoters()), config.node().clusterName())
+                    .founding(foundedGroups());
             boolean ours = !cluster.known() || cluster.equals(initialVoters.cluster());
             return Optional.of(ours ? initialVoters : NodeStorage.Origin.joining(cluster));
         }
@@ -168,6 +165,22 @@ public final class ClusterFormation implements StartupPhase {
         return cluster.known() && (!member || now - knownSince > timeoutNanos)
                 ? Optional.of(NodeStorage.Origin.joining(cluster))
                 : Optional.empty();
+    }
+
+    /**
+     * Returns the ids of the groups that begin with the cluster. If the builds of the initial voters differ, the
+     * catalog begins the groups later. The previous release has no catalog.
+     */
+    private IntPredicate foundedGroups() {
+        List<Long> builds = heard.values().stream()
+                .filter(Answer::bootstraps)
+                .map(Answer::groups)
+                .toList();
+        if (builds.contains(0L)) {
+            return group -> group != GroupIds.CATALOG;
+        }
+        boolean same = builds.stream().allMatch(hash -> hash == policy.groups());
+        return group -> same || group == GroupIds.CATALOG;
     }
 
     @Override
@@ -192,23 +205,11 @@ public final class ClusterFormation implements StartupPhase {
         int count = initialVoters().size();
         boolean all = silent().isEmpty();
         return config.peers().discovered()
-                ? (all || mayIgnoreSilentAddresses())
+                ? all
                         && isListed()
                         && count == config.peers().bootstrapExpect()
                         && heard.values().stream().allMatch(answer -> answer.counts == 0 || answer.counts == count)
                 : all;
-    }
-
-    /**
-     * Returns whether the cluster may be bootstrapped without the discovered addresses that have not answered for some
-     * time. The known initial voters must be a majority of all listed nodes. Otherwise both sides of a network
-     * partition could bootstrap a cluster.
-     */
-    private boolean mayIgnoreSilentAddresses() {
-        long timeoutNanos =
-                STALE_AFTER_TIMEOUTS * config.timing().electionTimeout().toNanos();
-        int nodes = listed.size() + (answers(config.node().id()) ? 0 : 1);
-        return now - changedAt > timeoutNanos && 2 * initialVoters().size() > nodes;
     }
 
     private boolean answers(String id) {
@@ -268,7 +269,7 @@ public final class ClusterFormation implements StartupPhase {
         int count = initialVoters().size();
         return "muster.bootstrap.expect is " + expect + ", and " + count + " nodes have answered: " + initialVoters()
                 + (count > expect ? "; that is too many to bootstrap a cluster: correct the key or the addresses" : "")
-                + (open.isEmpty() ? "" : "; " + open)
+                + (open.isEmpty() ? "" : "; " + open + ", which may hold the data: start them, or unlist them")
                 + (lookedUp && !isListed() ? "; the address of this node is not listed yet" : "")
                 + failureSuffix();
     }
@@ -288,9 +289,15 @@ public final class ClusterFormation implements StartupPhase {
             disregarded.remove(address);
             boolean bootstraps = !who.info().requestedAdmission().joins();
             int counts = bootstraps && !who.cluster().known() ? who.info().voters() : 0;
-            Answer before =
-                    heard.put(address, new Answer(who.nodeId(), bootstraps, counts, RestoreOffer.of(who) != null, now));
-            changedAt = before == null ? now : changedAt;
+            heard.put(
+                    address,
+                    new Answer(
+                            who.nodeId(),
+                            bootstraps,
+                            counts,
+                            RestoreOffer.of(who) != null,
+                            who.format() < FormatNumber.CURRENT ? 0 : who.info().groups(),
+                            now));
         }
         if (who.cluster().known()) {
             knownSince = cluster.known() ? knownSince : now;

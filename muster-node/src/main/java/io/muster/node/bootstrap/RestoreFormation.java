@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * cluster or another backup, and none with a lower id could restore. So a node that has lost its disk never restores
  * while another node still has data.
  *
- * <p>The exception is a backup that an operator has placed on a node whose peers have no ids. That node may be the only
- * one that is started, so it restores when it has heard of no other candidate for some time.
- *
  * <p>Not thread-safe.
  */
 public final class RestoreFormation implements StartupPhase {
@@ -98,7 +95,7 @@ public final class RestoreFormation implements StartupPhase {
             }
         }
         boolean settled = rules.allNamed() || now - changedAt >= SETTLE.toNanos();
-        if (!settled || !isCandidate() || (needsAll() && !peers.hasEnoughPeers())) {
+        if (!settled || !isCandidate() || !peers.hasEnoughPeers()) {
             return Optional.empty();
         }
         offer(RestoreOffer.Stage.RESTORES);
@@ -106,10 +103,6 @@ public final class RestoreFormation implements StartupPhase {
         backup.unpack(rules.newCluster(backup, random), () -> transport.poll(0, this));
         return Optional.of(
                 NodeStorage.Origin.bootstrapping(rules.voters(), config.node().clusterName()));
-    }
-
-    private boolean needsAll() {
-        return backup.isConfigured() || rules.allNamed();
     }
 
     private boolean isCandidate() {
@@ -144,7 +137,7 @@ public final class RestoreFormation implements StartupPhase {
                     + ": give all nodes the same file, and restart those that had another";
         }
         String awaited;
-        if (needsAll() && !peers.hasEnoughPeers()) {
+        if (!peers.hasEnoughPeers()) {
             awaited = peers.waitReason();
         } else if (!preferred().isEmpty()) {
             awaited = "waiting for node '" + preferred().getFirst() + "' to restore it";

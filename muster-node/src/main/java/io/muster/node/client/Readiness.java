@@ -6,6 +6,7 @@ import io.muster.codes.NodeCodes;
 import io.muster.config.PermanentMembers;
 import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
+import io.muster.node.peer.CatalogView;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.PeerAdmission;
@@ -19,9 +20,7 @@ import io.muster.node.telemetry.NodeHealth;
 import io.muster.raft.Membership;
 import io.muster.raft.quorum.Electorate;
 import io.muster.raft.quorum.VoterSet;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -31,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class Readiness {
     /** The error code for a group in which no voter is configured to be eligible as leader. */
     public static final String NO_ELIGIBLE_LEADER = NodeCodes.NO_ELIGIBLE_LEADER;
-
-    private static final int FAULT_TOLERANT_VOTERS = 3;
-    private static final Duration REPLACEMENT_WAIT = Duration.ofMinutes(5);
 
     /**
      * Why a node is not ready.
@@ -59,9 +55,6 @@ public final class Readiness {
     private final NodeContext context;
     private final MusterConfig.Health config;
     private final NodeHealth health;
-    private final boolean lostEarlier;
-    // When each shard was first seen with too few voters after this node lost its data.
-    private final Map<GroupStateMachine, Long> shortSince = new ConcurrentHashMap<>();
     // The shards whose local replica was lost and may still be rebuilding. A rebuilt replica becomes a voter again
     // shortly before it can serve calls. The configuration alone would therefore make the node appear ready too early.
     private final Set<GroupStateMachine> refilling = ConcurrentHashMap.newKeySet();
@@ -70,7 +63,6 @@ public final class Readiness {
         this.context = context;
         this.config = context.config().health();
         this.health = health;
-        this.lostEarlier = context.peerAdmission().wasQuarantined();
     }
 
     /**
@@ -81,13 +73,42 @@ public final class Readiness {
      */
     @Nullable
     Reason check(PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis, long now) {
+        Reason reason = ofGroup(seen, state, quorum, lagMillis, now);
+        CatalogView.Hold hold = context.peerAdmission().catalog().hold();
+        boolean held = hold != null
+                && config.readiness() != MusterConfig.Readiness.MEMBER
+                && (reason == null || (hold.lasting() && ofNode() == null));
+        return hold != null && held ? Reason.of(hold.reason()) : reason;
+    }
+
+    /** Like {@link #check}, but regardless of whether the next machine of a rollout may go. */
+    private @Nullable Reason ofGroup(
+            PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis, long now) {
+        CatalogView catalog = context.peerAdmission().catalog();
+        CatalogView.Pending pending = ofNode() == null ? catalog.pending(state.group()) : null;
+        String unready = catalog.cluster().unready();
+        if (pending != null && pending.ignored()) {
+            return unready == null ? null : Reason.of(unready);
+        }
+        if (pending != null
+                && !pending.begun()
+                && unready == null
+                && (catalog.isAdopted() || seen.status().last() == 0)) {
+            return new Reason(NodeCodes.NOT_READY, "this group is about to begin");
+        }
+        return ofReplica(seen, state, quorum, lagMillis, now);
+    }
+
+    /** Returns why the node's own replica of a group is not ready, or null. */
+    @Nullable
+    Reason ofReplica(PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis, long now) {
         Reason reason = ofNode();
         if (context.config().client()) {
             reason = reason == null ? ofClient(seen, quorum) : reason;
             return reason == null ? ofReplicas(seen, state, now) : reason;
         }
         if (seen.remote() != null) {
-            Reason restoring = ofRemote(seen.remote(), state, now);
+            Reason restoring = ofRemote(seen.remote(), state);
             return reason == null ? restoring : reason;
         }
         refilling.remove(state);
@@ -102,9 +123,11 @@ public final class Readiness {
             return reason;
         }
         if (config.readiness() != MusterConfig.Readiness.MEMBER && !quorum) {
-            return awaitsRelease(seen)
-                    ? null
-                    : noQuorum(seen.status().membership().electorate());
+            return noQuorum(seen.status().membership().electorate());
+        }
+        if (config.readiness() != MusterConfig.Readiness.MEMBER
+                && awaitsVote(seen.status().committed(), context.self())) {
+            return new Reason(NodeCodes.NOT_READY, "this node is catching up, and has no vote yet");
         }
         reason = ofStop(state, divergence);
         if (reason != null) {
@@ -160,7 +183,7 @@ public final class Readiness {
      * <p>The node is not ready while it rebuilds a replica that it has lost. If an operator replaced a second node
      * during that time, the shard could lose its quorum.
      */
-    private @Nullable Reason ofRemote(LeaderReport report, GroupStateMachine state, long now) {
+    private @Nullable Reason ofRemote(LeaderReport report, GroupStateMachine state) {
         boolean lostData = context.peerAdmission().identity().isQuarantined()
                 || context.peerAdmission().wasQuarantined();
         if (report.leader() == 0 && lostData) {
@@ -175,26 +198,12 @@ public final class Readiness {
                                 .bootstraps(0, MemberInfo.of(own).directoryId())
                         || (refilling.contains(state)
                                 && report.members().electorate().contains(context.self())));
-        if (!refills && !awaitsReplacement(report, state, now)) {
+        if (!refills) {
             refilling.remove(state);
             return null;
         }
         refilling.add(state);
         return new Reason(NodeCodes.NOT_READY, "a lost replica is being restored");
-    }
-
-    /**
-     * Returns whether to stay unready because the shard may have dropped this node's lost replica and cannot afford to
-     * lose another voter. Placement removes a lost replica before it adds a new one. The wait is limited, because the
-     * shard may have few voters for another reason.
-     */
-    private boolean awaitsReplacement(LeaderReport report, GroupStateMachine state, long now) {
-        PeerAdmission admission = context.peerAdmission();
-        boolean lostInThisRun = admission.identity().isQuarantined() || (admission.wasQuarantined() && !lostEarlier);
-        return lostInThisRun
-                && report.leader() != 0
-                && report.members().electorate().voters().size() < FAULT_TOLERANT_VOTERS
-                && now - shortSince.computeIfAbsent(state, _ -> now) < REPLACEMENT_WAIT.toNanos();
     }
 
     private @Nullable Reason ofClient(PublishedStatus seen, boolean quorum) {
@@ -282,33 +291,34 @@ public final class Readiness {
             return witness == null ? null : removed("node " + witness + " does not list it");
         }
         return group.members().isEmpty()
-                ? new Reason(NodeCodes.NOT_A_MEMBER, "this node has not been admitted yet" + admission.rejections())
+                ? new Reason(
+                        NodeCodes.NOT_A_MEMBER,
+                        "this node has not been admitted yet, which needs a quorum of members that list their peers"
+                                + admission.rejections())
                 : removed("the members are " + MemberInfo.names(group));
     }
 
     private Reason removed(String evidence) {
         MusterConfig.Node node = context.config().node();
-        String remedy = PermanentMembers.isTemporary(context.config())
-                ? "It asks to join again, which needs a quorum of the members"
-                : "To add it again, run: muster members add " + node.id() + " " + node.advertise();
+        String add = "run: muster members add " + node.id() + " " + node.advertise();
+        String remedy = !context.peerAdmission().returnsByItself()
+                ? "To add it again, " + add
+                : "It asks to join again, which needs a quorum of the members"
+                        + (PermanentMembers.isTemporary(context.config())
+                                ? ""
+                                : ". If an operator has removed it, " + add);
         return new Reason(
                 NodeCodes.NOT_A_MEMBER, "this node was removed and is no longer a member; " + evidence + ". " + remedy);
     }
 
-    /**
-     * Returns whether a new group cannot form a quorum because too many members still run an older application version
-     * that lacks the group.
-     *
-     * <p>Such a group is reported as ready. A rolling upgrade waits for each node to become ready before it upgrades
-     * the next node, so the upgrade would otherwise stall.
-     */
-    boolean awaitsRelease(PublishedStatus seen) {
-        return seen.remote() == null
-                && seen.status().last() <= 1
-                && seen.status()
-                        .membership()
-                        .electorate()
-                        .blockedBy(context.peerAdmission().peerRegistry()::differs);
+    /** Returns whether a committed configuration has yet to give a node its place, or its vote. */
+    public static boolean awaitsVote(Membership committed, long key) {
+        Membership.Member own = committed.member(key);
+        return own == null
+                || MemberInfo.of(own).awaitsPromotion()
+                || (own.standing() == Membership.Standing.VOTER
+                        && committed.electorate().joint()
+                        && !own.outgoing());
     }
 
     private Reason noQuorum(Electorate electorate) {

@@ -12,6 +12,7 @@ import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.loop.Abandonment;
 import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
+import io.muster.node.peer.CatalogView;
 import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.MemberLabels;
@@ -155,6 +156,19 @@ public final class StatusView {
         return readiness.check(seen, state, quorum(seen, now), lagMillis(seen, state, now), now);
     }
 
+    /** Returns why this node's own replica of a group is not ready, regardless of the catalog, or null. */
+    public Readiness.@Nullable Reason ofReplica(PublishedStatus seen, GroupStateMachine state, long now) {
+        return readiness.ofReplica(seen, state, quorum(seen, now), lagMillis(seen, state, now), now);
+    }
+
+    /** Returns the members of a group. One that has not begun shows those of the cluster. */
+    private Membership shownMembers(String group, PublishedStatus seen) {
+        CatalogView catalog = context.peerAdmission().catalog();
+        return catalog.hasBegun(group) || (!catalog.isAdopted() && seen.status().last() > 0)
+                ? seen.members()
+                : catalog.cluster().members();
+    }
+
     /**
      * Returns why this node is not ready to serve the group, as an error code and a description, or null if it is
      * ready.
@@ -200,7 +214,7 @@ public final class StatusView {
                 remote == null ? leader : leader(seen, now),
                 members(
                         status,
-                        seen.members(),
+                        shownMembers(group, seen),
                         key -> state.peers().isBehind(key, now),
                         key -> labelsOf(key, state, now),
                         now),
@@ -217,10 +231,10 @@ public final class StatusView {
                 longestApplierStall(now) / 1_000_000,
                 reason(seen, state, now),
                 node.failure(),
-                warning(seen, state, now));
+                warning(state, now));
     }
 
-    private @Nullable String warning(PublishedStatus seen, GroupStateMachine state, long now) {
+    private @Nullable String warning(GroupStateMachine state, long now) {
         String divergence = state.divergence();
         String warning = divergence == null ? node.warning() : divergence;
         String release = state instanceof ReleasedState released ? released.warning() : null;
@@ -235,9 +249,8 @@ public final class StatusView {
             DiscardedValues discarded = detector.discarded();
             warning = joined(warning, discarded == null ? null : discarded.warning());
         }
-        return warning == null && !quorum(seen, now) && readiness.awaitsRelease(seen)
-                ? NodeCodes.NO_QUORUM + " this group starts when a majority of the members runs a version that has it"
-                : warning;
+        String obstacle = context.peerAdmission().catalog().obstacle(state.group());
+        return obstacle == null ? warning : joined(warning, NodeCodes.NOT_READY + " " + obstacle);
     }
 
     private static @Nullable String joined(@Nullable String first, @Nullable String second) {

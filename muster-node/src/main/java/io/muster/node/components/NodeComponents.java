@@ -4,17 +4,22 @@ import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.codes.NodeCodes;
+import io.muster.config.PermanentMembers;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.client.StatusView;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.LocalGroup;
+import io.muster.node.membership.MemberAlignment;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.release.Releases;
 import io.muster.node.telemetry.NodeHealth;
 import io.muster.node.threads.NodeEnvironment;
+import io.muster.raft.Membership;
 import io.muster.raft.Status;
+import io.muster.raft.quorum.VoterSet;
 import io.muster.snapshot.SnapshotStore;
+import io.muster.wire.NodeKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +68,36 @@ public record NodeComponents(
         return view.isAbandoned(group.driver().published());
     }
 
+    /** Returns the number of voters that the cluster keeps, or 0 if its catalog has not adopted it. */
+    public int clusterSize() {
+        int configured = config().membership().autopilot().minVoters();
+        return !context.peerAdmission().catalog().isAdopted()
+                ? 0
+                : configured > 0 ? configured : table.catalog().cluster().size();
+    }
+
+    /** Returns whether a member may be removed when it stops or is silent, because it is temporary or a surplus. */
+    public boolean mayLeave(String id) {
+        PermanentMembers permanent = PermanentMembers.of(config());
+        if (!permanent.ids().isEmpty() || clusterSize() == 0) {
+            return permanent.excludes(id);
+        }
+        VoterSet voters =
+                table.catalogGroup().status().membership().electorate().voters();
+        return !voters.contains(NodeKey.of(id)) || voters.size() > clusterSize();
+    }
+
+    /** Returns whether this node asks to be removed at an orderly stop. A learner that stays one is only removed later. */
+    public boolean leavesAtStop() {
+        Membership.Member self = clusterSize() == 0
+                ? null
+                : table.catalogGroup().status().membership().member(context.self());
+        return PermanentMembers.isTemporary(config())
+                || (self != null
+                        && MemberAlignment.votes(self)
+                        && mayLeave(config().node().id()));
+    }
+
     /** Returns the last published status of each group. */
     public List<Status> statuses() {
         return table.all().values().stream()
@@ -83,7 +118,7 @@ public record NodeComponents(
      */
     public List<Status> unplaced() {
         return table.all().values().stream()
-                .filter(localGroup -> !localGroup.driver().placement().placed())
+                .filter(localGroup -> !localGroup.driver().placement().placed() && table.hasMembers(localGroup))
                 .map(localGroup -> localGroup.driver().published().status())
                 .toList();
     }

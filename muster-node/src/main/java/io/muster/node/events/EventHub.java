@@ -60,7 +60,11 @@ public final class EventHub {
         return () -> listeners.remove(listener);
     }
 
+    /** Queues an event for the listeners, unless it concerns the catalog, which applications do not see. */
     public void publish(ClusterEvent event) {
+        if (event.group().equals("muster-groups")) {
+            return;
+        }
         log(event);
         lock.lock();
         try {

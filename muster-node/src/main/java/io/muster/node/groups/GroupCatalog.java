@@ -2,9 +2,13 @@ package io.muster.node.groups;
 
 import io.muster.ApplyContext;
 import io.muster.StateMachine;
+import io.muster.apply.handler.ForwardingHandler;
+import io.muster.apply.handler.HandlerTraits;
+import io.muster.apply.typed.TypedStateMachine;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
+import io.muster.spi.CommandHandler;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 import java.util.ArrayList;
@@ -18,9 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The replicated list of groups that were created at run time.
+ * The state machine of the catalog: the {@link ClusterRecord}, and the list of groups that were created at run time.
  *
- * <p>Ids are never reused, so nothing of a deleted group reaches a later group of the same name.
+ * <p>Their ids are never reused, so nothing of a deleted group reaches a later one of the same name.
  *
  * <p>A deleted group keeps its name until too few members run it to form a quorum. Otherwise a slow majority could
  * accept writes that are meant for its successor.
@@ -31,8 +35,28 @@ import java.util.function.Supplier;
 public final class GroupCatalog implements StateMachine<GroupCatalog.Order, GroupCatalog.Answer> {
     private static final long IDS = 1L << 31;
 
-    /** A replicated command that changes the list of groups created at run time. */
+    /** A replicated command that changes the catalog. */
     public sealed interface Order {}
+
+    /**
+     * The command that records the static groups which exist already. Many groups take several commands.
+     *
+     * @param size the size of the cluster in the last of these commands, and otherwise 0
+     */
+    public record Adopt(List<StaticGroup> groups, int size) implements Order {}
+
+    /** The command that begins static groups. */
+    public record Begin(List<StaticGroup> groups) implements Order {}
+
+    /** The command that retires static groups. */
+    public record Retire(List<StaticGroup> groups) implements Order {}
+
+    /**
+     * The command that sets the size of the cluster.
+     *
+     * @param removed by node key, the directory that may not join again, or 0 if any may
+     */
+    public record Resize(int size, Map<Long, Long> removed) implements Order {}
 
     /**
      * A replicated command that creates a Raft group at run time.
@@ -125,6 +149,7 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
 
     private Supplier<Payload> members = () -> Payload.EMPTY;
     private volatile ConcurrentSkipListMap<String, Listed> groups = new ConcurrentSkipListMap<>();
+    private volatile ClusterRecord cluster = ClusterRecord.NONE;
     // The number of ids assigned so far.
     private long made;
     private final AtomicLong ended = new AtomicLong();
@@ -154,24 +179,47 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         return ended.get();
     }
 
-    /** Returns a counter that increases with every change to the list of groups created at run time. */
+    /** Returns a counter that increases with every change to the catalog. */
     public long version() {
         return version.get();
     }
 
-    @Override
-    public Answer apply(Order order, ApplyContext context) {
-        return apply(order);
+    public ClusterRecord cluster() {
+        return cluster;
     }
 
-    Answer apply(Order order) {
+    /** Returns the handler of this catalog. It is Muster's own, so it has no build and no releases. */
+    public CommandHandler handler() {
+        return new ForwardingHandler(TypedStateMachine.of(this)) {
+            @Override
+            public HandlerTraits traits() {
+                return HandlerTraits.NONE;
+            }
+        };
+    }
+
+    @Override
+    public Answer apply(Order order, ApplyContext context) {
+        return apply(order, context.term());
+    }
+
+    Answer apply(Order order, long term) {
         Answer answer = switch (order) {
             case Create create -> create(create);
             case Delete delete -> delete(delete);
             case Left left -> left(left);
+            case Adopt adopt -> become(cluster.adopt(adopt, term));
+            case Begin begin -> become(cluster.with(begin.groups));
+            case Retire retire -> become(cluster.with(retire.groups));
+            case Resize resize -> become(cluster.resize(resize));
         };
         version.incrementAndGet();
         return answer;
+    }
+
+    private Answer become(ClusterRecord next) {
+        cluster = next;
+        return new Answer(Verdict.DONE, 0, "");
     }
 
     private Answer create(Create order) {
@@ -253,6 +301,7 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         out.value("made", Long.class, made);
         out.value("ended", Long.class, ended.get());
         out.entries("groups", String.class, Listed.class, groups);
+        cluster.save(out);
     }
 
     /**
@@ -265,6 +314,7 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
         long gone = in.value("ended", Long.class);
         ConcurrentSkipListMap<String, Listed> read = new ConcurrentSkipListMap<>();
         in.entries("groups", String.class, Listed.class, read);
+        cluster = ClusterRecord.load(in);
         made = count;
         ended.set(gone);
         groups = read;

@@ -17,6 +17,7 @@ import io.muster.node.loop.GroupDriver;
 import io.muster.node.loop.NodeLoop;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.state.GroupStateMachine;
+import io.muster.node.storage.GroupIds;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.raft.Membership;
 import io.muster.raft.ReplicaConfig;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the components of one group, before the event loop starts or on it.
  *
- * @param declared the number of static groups
+ * @param declared the number of static groups, without the catalog
  */
 public record GroupFactory(
         NodeAccess node,
@@ -41,6 +42,9 @@ public record GroupFactory(
         CallLimiter admission,
         RandomGenerator random,
         StatusView view) {
+    /** The factor by which a witness waits longer than other voters before it campaigns in the catalog. */
+    private static final int WITNESS_PATIENCE = 3;
+
     private static final long SHARE_BYTES_MIN = 64 << 10;
 
     MusterConfig config() {
@@ -61,8 +65,14 @@ public record GroupFactory(
             return driver == null ? 0 : driver.published().status().leader();
         });
         ReplicaConfig replicaConfig = replicaConfig(id);
-        GroupContext groupContext =
-                new GroupContext(id, name, state, new NodeSessions(random), lifetime, node.ports(), environment);
+        GroupContext groupContext = new GroupContext(
+                id,
+                name,
+                state,
+                new NodeSessions(random),
+                lifetime,
+                id == GroupIds.CATALOG ? node.ports().ofCatalog() : node.ports(),
+                environment);
         var start = new GroupDriver.Start(
                 replicaConfig, restored, random.nextLong() >>> 2, clock.spreadTicks(id < 0 ? 0 : declared));
         GroupDriver driver =
@@ -116,14 +126,18 @@ public record GroupFactory(
                 share(standard.tailBytes(), heap, groups),
                 config().limits().commandSize() + Envelope.OVERHEAD_MAX,
                 config().limits().queue());
+        // A witness has the catalog's state, and may have to give it to a voter that is behind. It then hands over.
+        boolean keepsState = config().membership().witness() && group == GroupIds.CATALOG;
         return new ReplicaConfig(
                 node.ports().self(),
                 group,
                 Membership.NONE,
-                clock.timing(config().timing(), config().leadership().patience()),
+                clock.timing(
+                        config().timing(),
+                        keepsState ? WITNESS_PATIENCE : config().leadership().patience()),
                 node.environment().limits(limits),
                 random.nextLong(),
-                config().membership().witness());
+                config().membership().witness() && !keepsState);
     }
 
     /**

@@ -1,33 +1,27 @@
 package io.muster.node.groups;
 
 import io.muster.ClusterEvent;
-import io.muster.Consistency;
 import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.client.Watches;
 import io.muster.node.clock.TickClock;
-import io.muster.node.loop.PublishedStatus;
-import io.muster.node.membership.AdminRequest;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.state.WitnessState;
+import io.muster.node.storage.InitialEntries;
 import io.muster.node.storage.LogTask;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.telemetry.NodeLogger;
-import io.muster.node.threads.SystemThreads;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
-import io.muster.raft.HardState;
-import io.muster.raft.Input;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import io.muster.raft.Restored;
 import io.muster.raft.SnapshotMark;
 import io.muster.raft.Status;
 import io.muster.raft.Write;
-import io.muster.read.ReadOptions;
 import io.muster.spi.CommandHandler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -40,19 +34,15 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts and stops the groups of this node so that they match the {@link GroupCatalog}.
+ * Starts and stops the created groups of this node so that they match the {@link GroupCatalog}.
  *
  * <p>It compares the running groups with the catalog, so it does not matter whether a change arrives as an entry, with
  * a snapshot, or during downtime.
- *
- * <p>No group starts before a quorum has confirmed the catalog. With a stale catalog this node could vote in a group
- * that has ended.
  */
 @ConfinedTo("loop")
 public final class GroupReconciler {
@@ -122,30 +112,18 @@ public final class GroupReconciler {
     // first comparison with the catalog, which deletes the data of the groups that no longer exist.
     private final Set<Integer> stored;
     private final long timeoutNanos;
-    private @Nullable CompletableFuture<Boolean> asked;
-    private boolean caughtUp;
+
     private boolean more;
     private long seen = -1;
-    private long followAt;
-    private Set<String> misaligned = Set.of();
 
-    /**
-     * Creates a reconciler, which starts no group until {@link #tick} is called. The constructor only looks up which
-     * dynamically created groups have data on disk. {@code catalog} lists the groups that should exist, and {@code
-     * catalogGroup} is the Raft group that replicates the catalog.
-     */
+    /** Creates a reconciler, which starts no group until {@link #tick} is called. */
     public GroupReconciler(
-            GroupFactory factory,
-            GroupTable table,
-            GroupCatalog catalog,
-            LocalGroup catalogGroup,
-            NodeStorage storage,
-            Map<String, Supplier<CommandHandler>> kinds) {
+            GroupFactory factory, GroupTable table, NodeStorage storage, Map<String, Supplier<CommandHandler>> kinds) {
         this.factory = factory;
         this.node = factory.node();
         this.table = table;
-        this.catalog = catalog;
-        this.catalogGroup = catalogGroup;
+        this.catalog = table.catalog();
+        this.catalogGroup = table.catalogGroup();
         this.storage = storage;
         this.kinds = kinds;
         this.stored = new TreeSet<>(storage.log().groups());
@@ -155,13 +133,11 @@ public final class GroupReconciler {
     }
 
     /**
-     * Starts this node's replicas of newly created groups and stops those of deleted groups, as listed in the {@link
-     * GroupCatalog}. Called on every tick.
+     * Starts this node's replicas of newly created groups and stops those of deleted groups. Called on every tick, once
+     * a quorum has confirmed the catalog. With a stale catalog this node could vote in a group that has ended.
      */
     public void tick(long now) {
-        if (!isCaughtUp()) {
-            return;
-        }
+        table.known();
         for (int i = ready.size(); i > 0; i--) {
             begin(Objects.requireNonNull(ready.poll()));
         }
@@ -177,28 +153,13 @@ public final class GroupReconciler {
             }
         }
         gone.forEach(created -> createdGroups.remove(created.id));
-        if (followAt - now <= 0) {
-            followAt = now + timeoutNanos;
-            alignMembers();
-        }
     }
 
-    private boolean isCaughtUp() {
-        CompletableFuture<Boolean> read = asked;
-        if (caughtUp) {
-            return true;
-        }
-        if (read == null) {
-            ReadOptions options = ReadOptions.of(Consistency.LINEARIZABLE, Duration.ofNanos(timeoutNanos));
-            asked = SystemThreads.asSystem(() -> catalogGroup.handle().readAsync(options, () -> true));
-        } else if (read.isDone()) {
-            asked = null;
-            caughtUp = !read.isCompletedExceptionally();
-            if (caughtUp) {
-                table.known();
-            }
-        }
-        return caughtUp;
+    /** Returns whether each listed group has started on this node, or cannot run here. */
+    public boolean isComplete() {
+        return seen == catalog.version()
+                && !more
+                && createdGroups.values().stream().allMatch(created -> created.opened);
     }
 
     private void compare(long now) {
@@ -290,8 +251,7 @@ public final class GroupReconciler {
             boolean unknown = found.terms().lastIndex() == 0 && found.snapshot() == null;
             if (runs.containsKey(created.id) && unknown && bootstraps(created)) {
                 Entry entry = new Entry(1, 1, EntryKind.CONFIG, created.members);
-                batch.add(new Write.Append(created.id, 1, List.of(entry)));
-                batch.add(new Write.SaveHardState(created.id, 2, new HardState(1, 0, 1)));
+                batch.addAll(InitialEntries.firstWrites(created.id, entry));
             }
         }
         return batch;
@@ -341,19 +301,7 @@ public final class GroupReconciler {
             watches.close(node.health().refusal(null));
         }
         Status status = localGroup.driver().published().status();
-        // A new member has no configuration yet, and peer events are not repeated, so it uses the catalog's members.
-        PublishedStatus known = status.membership().members().isEmpty()
-                ? catalogGroup.driver().published()
-                : localGroup.driver().published();
-        for (Membership.Member member : known.status().membership().members()) {
-            if (node.ports().connected(member.key())) {
-                localGroup.driver().onPeerChange(new Input.PeerReachable(member.key()));
-            }
-            if (factory.view().reached(known, member.key())) {
-                // Existing groups got this event when the peer became responsive.
-                localGroup.driver().onPeerChange(new Input.PeerSilent(member.key(), false));
-            }
-        }
+        localGroup.meetPeers(node.ports());
         node.ports().membersChanged();
         node.events().publish(new ClusterEvent.GroupBegun(created.name, status.term(), self(), created.kind));
     }
@@ -439,39 +387,5 @@ public final class GroupReconciler {
     private void forget(int id) {
         Runnable then = () -> node.loop().applier(id).offer(new ApplyTask.Forget(id, new WitnessState(""), null));
         node.loop().log().offer(new LogTask.Forget(id, then));
-    }
-
-    /**
-     * Starts membership changes so that the groups created at run time have the same members as the cluster. Only
-     * groups that this node leads are changed. The cluster's members are taken from the internal group that replicates
-     * the list of groups.
-     *
-     * <p>A group misses changes of the cluster's membership while it is being created or has no leader. A group is
-     * corrected only if its members also differed at the previous call of this method.
-     */
-    private void alignMembers() {
-        Status model = catalogGroup.driver().published().status();
-        if (model.leader() == 0 || model.committed().electorate().joint()) {
-            return;
-        }
-        Set<String> differ = new TreeSet<>();
-        for (CreatedGroup created : createdGroups.values()) {
-            LocalGroup localGroup = created.localGroup;
-            Status group =
-                    localGroup == null ? null : localGroup.driver().published().status();
-            if (localGroup == null
-                    || group == null
-                    || group.leader() != node.ports().self()) {
-                continue;
-            }
-            AdminRequest adminRequest = AdminRequest.towards(group.membership(), model.committed());
-            if (!adminRequest.changes().isEmpty()) {
-                differ.add(created.name);
-                if (misaligned.contains(created.name)) {
-                    localGroup.driver().coordinator().ask(adminRequest, _ -> {});
-                }
-            }
-        }
-        misaligned = differ;
     }
 }

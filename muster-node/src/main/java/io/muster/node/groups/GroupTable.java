@@ -3,11 +3,16 @@ package io.muster.node.groups;
 import io.muster.ClusterStatus.Phase;
 import io.muster.GroupException;
 import io.muster.NotReadyException;
+import io.muster.node.peer.CatalogView;
+import io.muster.node.peer.PeerAdmission;
+import io.muster.node.storage.Generation;
 import io.muster.node.storage.GroupIds;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,18 +29,24 @@ public final class GroupTable {
     private final Map<String, LocalGroup> staticGroups;
     private final @Nullable GroupCatalog catalog;
     private final Set<String> kinds;
+    private final PeerAdmission admission;
     private volatile Map<String, LocalGroup> all;
     private volatile Map<String, Absence> absences = Map.of();
     private volatile boolean known;
 
     /**
-     * Creates a table that initially holds the groups declared at startup, in the order in which the API lists them.
-     * {@code catalog} is null if creating groups at run time is not enabled.
+     * Creates a table that initially holds the static groups, in the order in which the API lists them. {@code catalog}
+     * is null on a client.
      */
-    public GroupTable(Map<String, LocalGroup> staticGroups, @Nullable GroupCatalog catalog, Set<String> kinds) {
+    public GroupTable(
+            Map<String, LocalGroup> staticGroups,
+            @Nullable GroupCatalog catalog,
+            Set<String> kinds,
+            PeerAdmission admission) {
         this.staticGroups = Collections.unmodifiableMap(new LinkedHashMap<>(staticGroups));
         this.catalog = catalog;
         this.kinds = kinds;
+        this.admission = admission;
         this.all = this.staticGroups;
     }
 
@@ -52,28 +63,67 @@ public final class GroupTable {
         return staticGroups;
     }
 
-    /**
-     * Returns the groups that were declared at startup and have a replica on every member. This excludes shards that
-     * are replicated on selected nodes only.
-     */
+    /** Returns the static groups that have begun and have a replica on every member. The catalog comes first. */
     public List<LocalGroup> commonGroups() {
         return staticGroups.values().stream()
-                .filter(group -> !group.driver().placement().placed())
+                .filter(group -> !group.driver().placement().placed() && hasMembers(group))
+                .sorted(Comparator.comparing(group -> !group.isCatalog()))
                 .toList();
     }
 
-    public @Nullable GroupCatalog catalog() {
-        return catalog;
+    /** Returns whether a group has members, although they may not have reached this node yet. */
+    public boolean hasMembers(LocalGroup group) {
+        boolean known = !group.status().membership().members().isEmpty();
+        if (group.isCatalog()) {
+            return known;
+        }
+        CatalogView view = admission.catalog();
+        String name = group.handle().name();
+        // Without a catalog, a node that joins cannot tell an empty replica from a group that is new.
+        return view.hasBegun(name)
+                || (!view.isAdopted() && view.obstacle(name) == null && (known || admission.isJoining()));
+    }
+
+    /**
+     * Returns the group whose members are those of the cluster: the catalog, or until it has adopted the cluster, the
+     * first other group that has had a leader.
+     */
+    public LocalGroup primary() {
+        if (admission.catalog().isAdopted()) {
+            return catalogGroup();
+        }
+        List<LocalGroup> common = commonGroups();
+        return common.stream()
+                .filter(group -> !group.isCatalog()
+                        && Generation.isEstablished(group.status().last()))
+                .findFirst()
+                .orElse(common.isEmpty() ? catalogGroup() : common.getFirst());
+    }
+
+    /** Returns the replica of the catalog, which a client does not have. */
+    public LocalGroup catalogGroup() {
+        return Objects.requireNonNull(staticGroups.get(GroupIds.CATALOG_NAME));
+    }
+
+    /** Returns the groups that metrics and backups cover. They include the catalog only if it can create groups. */
+    public Map<String, LocalGroup> shown() {
+        Map<String, LocalGroup> shown = new LinkedHashMap<>(all);
+        if (kinds.isEmpty()) {
+            shown.remove(GroupIds.CATALOG_NAME);
+        }
+        return shown;
+    }
+
+    /** Returns the state of the catalog, which a client does not have. */
+    public GroupCatalog catalog() {
+        return Objects.requireNonNull(catalog);
     }
 
     public Set<String> kinds() {
         return kinds;
     }
 
-    /**
-     * Returns the names of this node's groups, except the internal catalog group, which lists the groups created at run
-     * time.
-     */
+    /** Returns the names of this node's groups, except the catalog. */
     public List<String> names() {
         return all.keySet().stream()
                 .filter(name -> !name.equals(GroupIds.CATALOG_NAME))
@@ -98,7 +148,7 @@ public final class GroupTable {
         if (localGroup != null) {
             return localGroup;
         }
-        if (catalog == null) {
+        if (catalog == null || kinds.isEmpty()) {
             throw new IllegalArgumentException("this node has no group '" + name + "', only " + names());
         }
         Absence absence = absences.get(name);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaDrop {
     private static final long RETRY_NANOS = 1_000_000_000L;
 
-    /** The step that empties the group's log. It runs on the log thread. */
+    /** The step that empties the group's log, and may write a new first entry. It runs on the log thread. */
     interface LogChange {
         /** Returns the {@linkplain ReplicaFloors#floor floor} of the empty replica, or null if the disk is full. */
         @Nullable
@@ -70,6 +70,7 @@ final class ReplicaDrop {
             if (empty != null && storage.snapshots().marks(id).isEmpty()) {
                 group.driver().placement().floor(floor);
                 group.driver().reopen(empty);
+                group.meetPeers(node.ports());
                 node.ports().membersChanged();
                 return true;
             }

@@ -2,7 +2,6 @@ package io.muster.node.groups;
 
 import io.muster.Requests;
 import io.muster.duty.ConfinedTo;
-import io.muster.node.client.StatusView;
 import io.muster.node.loop.GroupDriver;
 import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
@@ -17,7 +16,6 @@ import io.muster.question.Empty;
 import io.muster.question.Question;
 import io.muster.question.Reply;
 import io.muster.raft.EntryId;
-import io.muster.raft.Input;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import io.muster.raft.Role;
@@ -53,8 +51,7 @@ public final class ShardDirectory {
     private static final int REPORT_BYTES = 33;
 
     private final NodeAccess node;
-    private final StatusView view;
-    private final LocalGroup cluster;
+    private final GroupTable table;
     private final Requests requests;
     private final NodeStorage storage;
     private final ReplicaFloors floors;
@@ -71,29 +68,27 @@ public final class ShardDirectory {
      * Creates the component that tracks the leader and members of each shard. Returns null if none is needed because
      * every group is replicated on all nodes.
      *
-     * <p>In either case, this method first loads the voting restrictions stored in {@link ReplicaFloors} and applies
-     * them to the groups. A replica whose log was deleted has lost entries that it once acknowledged, so it must not
+     * <p>In either case, this method first applies the voting restrictions in {@link ReplicaFloors}
+     * to the groups. A replica whose log was deleted has lost entries that it once acknowledged, so it must not
      * vote until the group has admitted it again.
      */
     public static @Nullable ShardDirectory open(
-            NodeAccess node, GroupTable table, StatusView view, NodeStorage storage) {
-        ReplicaFloors floors = ReplicaFloors.read(storage.files());
+            NodeAccess node, GroupTable table, NodeStorage storage, ReplicaFloors floors) {
         table.staticGroups()
                 .values()
                 .forEach(group -> group.driver()
                         .placement()
                         .floor(floors.floor(group.driver().id())));
         return node.ports().config().client()
-                        || table.commonGroups().size() == table.staticGroups().size()
+                        || table.staticGroups().values().stream()
+                                .noneMatch(group -> group.driver().placement().placed())
                 ? null
-                : new ShardDirectory(node, table, view, storage, floors);
+                : new ShardDirectory(node, table, storage, floors);
     }
 
-    private ShardDirectory(
-            NodeAccess node, GroupTable table, StatusView view, NodeStorage storage, ReplicaFloors floors) {
+    private ShardDirectory(NodeAccess node, GroupTable table, NodeStorage storage, ReplicaFloors floors) {
         this.node = node;
-        this.cluster = table.commonGroups().getFirst();
-        this.view = view;
+        this.table = table;
         this.requests = node.requests();
         this.storage = storage;
         this.floors = floors;
@@ -164,12 +159,6 @@ public final class ShardDirectory {
     }
 
     private void reopened(LocalGroup shard) {
-        PublishedStatus members = cluster.driver().published();
-        for (Membership.Member member : members.status().membership().members()) {
-            if (view.reached(members, member.key())) {
-                shard.driver().onPeerChange(new Input.PeerSilent(member.key(), false));
-            }
-        }
         node.ports()
                 .metrics()
                 .telemetry()
@@ -204,7 +193,7 @@ public final class ShardDirectory {
     }
 
     private void send(byte[] body) {
-        List<String> members = cluster.driver().status().membership().members().stream()
+        List<String> members = table.primary().status().membership().members().stream()
                 .filter(member -> member.key() != node.ports().self())
                 .map(member -> MemberInfo.of(member).id())
                 .toList();

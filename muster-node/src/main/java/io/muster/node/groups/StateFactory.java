@@ -46,7 +46,10 @@ public record StateFactory(NodeAccess node, BuildsFile builds, KeptSnapshots kep
             open(name, id, state, restored.terms().last());
         }
 
-        if (!stateless && !config().client() && node.environment().comparesReplicas()) {
+        if (!stateless
+                && !config().client()
+                && id != GroupIds.CATALOG
+                && node.environment().comparesReplicas()) {
             state.compareWithPeers(divergenceContext(name, id, handler, restored, leader));
         }
         traceApplies(name, state, restored.terms().lastIndex());
@@ -55,7 +58,7 @@ public record StateFactory(NodeAccess node, BuildsFile builds, KeptSnapshots kep
 
     private void traceApplies(String name, GroupStateMachine state, long replayed) {
         state.tracer()
-                .traceWith(entry -> entry.index() <= replayed
+                .traceWith(entry -> entry.index() <= replayed || name.equals(GroupIds.CATALOG_NAME)
                         ? null
                         : node.ports().metrics().telemetry().startWrite("muster.apply", name, entry));
     }

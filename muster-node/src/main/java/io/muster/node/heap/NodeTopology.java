@@ -34,7 +34,9 @@ public record NodeTopology(NodeComponents parts) implements HeapMonitor.Topology
         long now = parts.environment().nanoTime();
         Map<String, HeapMonitor.Standing> held = new LinkedHashMap<>();
         parts.table().staticGroups().forEach((name, group) -> {
-            if (group.driver().published().remote() == null) {
+            if (group.driver().published().remote() == null
+                    && !group.isCatalog()
+                    && parts.table().hasMembers(group)) {
                 held.put(name, standing(group, now));
             }
         });

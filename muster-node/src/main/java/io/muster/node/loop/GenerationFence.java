@@ -1,97 +1,54 @@
 package io.muster.node.loop;
 
-import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.storage.Generation;
-import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Message;
 import io.muster.raft.Status;
-import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * Drops, in one group, the Raft messages of another {@link Generation}, and decides when this replica must give way.
+ * Drops, in one group, the Raft messages of another {@link Generation}. Only an empty replica enters a later one.
  *
- * <p>A replica is in one generation at a time, so only one generation can have a majority. A successor therefore gets
- * its first leader only if a majority has retired the group. A node that has merely lost or never had the log joins a
- * successor, but does not help to establish one.
+ * <p>An empty replica also ignores a candidate that has only the first entry. Such a group has not had a leader, and
+ * must get one only from the voters that have written that entry themselves.
  */
 @ConfinedTo("loop")
 public final class GenerationFence {
-    /** The number of election timeouts after which a leader that still sends has shown that it has a quorum. */
-    private static final int TIMEOUTS = 3;
-
-    private final String group;
-    private final long patienceNanos;
     private final Supplier<Status> status;
-    private long heardTerm;
-    private long heardSince;
-    private long prevailing;
-    private boolean warned;
+    private long later;
 
-    GenerationFence(String group, Duration electionTimeout, Supplier<Status> status) {
-        this.group = group;
-        this.patienceNanos = TIMEOUTS * electionTimeout.toNanos();
+    GenerationFence(Supplier<Status> status) {
         this.status = status;
     }
 
     /** Returns whether the replica, which is in the term {@code own}, may process a message. */
-    boolean accepts(Message message, long own, long now) {
-        if (Generation.compare(message.term(), own) == 0) {
-            return true;
-        }
+    boolean accepts(Message message, long own) {
         return switch (message) {
-            case Message.Append append -> acceptsLeader(append.term(), own, now);
-            case Message.Heartbeat heartbeat -> acceptsLeader(heartbeat.term(), own, now);
-            case Message.SnapshotOffer offer -> acceptsLeader(offer.term(), own, now);
-            case Message.Vote vote -> acceptsCandidate(vote, own, now);
+            case Message.Append _, Message.Heartbeat _, Message.SnapshotOffer _ -> acceptsLeader(message.term(), own);
+            case Message.Vote vote
+            when Generation.isEstablished(vote.last().index()) -> acceptsLeader(vote.term(), own);
+            case Message.Vote vote ->
+                Generation.compare(vote.term(), own) == 0 && status.get().last() > 0;
             // A pre-vote does not change the term of the node that grants it.
-            case Message.VoteReply reply -> reply.pre() && reply.granted();
-            default -> false;
+            case Message.VoteReply reply when reply.pre() && reply.granted() -> true;
+            default -> Generation.compare(message.term(), own) == 0;
         };
     }
 
-    private boolean acceptsCandidate(Message.Vote vote, long own, long now) {
-        if (vote.term() > own && Generation.isEstablished(vote.last().index())) {
-            return acceptsLeader(vote.term(), own, now);
-        }
-        if (status.get().leader() == 0 && hasPersisted(vote.term(), now) && !warned) {
-            warned = true;
-            System.getLogger(NodeLogger.NAME)
-                    .log(
-                            Level.WARNING,
-                            NodeCodes.GROUP_SUPERSEDED + " group '" + group + "' has no leader, and only some members"
-                                    + " have retired it. Start the other members. If all run, retire the group on all");
-        }
-        return false;
-    }
-
     /** Returns whether the replica, which is in the term {@code own}, may follow the leader of a term. */
-    boolean acceptsLeader(long term, long own, long now) {
+    boolean acceptsLeader(long term, long own) {
         int order = Generation.compare(term, own);
-        if (order == 0) {
-            return true;
+        if (order > 0 && status.get().last() > 0) {
+            later = term;
+            return false;
         }
-        boolean established = Generation.isEstablished(status.get().last());
-        if (order > 0 ? established : !established && hasPersisted(term, now)) {
-            prevailing = term;
-        }
-        return order > 0 && !established;
+        return order >= 0;
     }
 
-    private boolean hasPersisted(long term, long now) {
-        if (term != heardTerm) {
-            heardTerm = term;
-            heardSince = now;
-        }
-        return now - heardSince > patienceNanos;
-    }
-
-    /** Returns a term of the other generation to which this replica must give way, or 0. */
-    public long takePrevailing() {
-        long term = prevailing;
-        prevailing = 0;
+    /** Returns a term in which a later generation has had a leader, or 0 if none has appeared since the last call. */
+    public long takeLater() {
+        long term = later;
+        later = 0;
         return term;
     }
 }

@@ -9,6 +9,7 @@ import io.muster.node.clock.GroupTimes;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.state.GroupStateMachine;
+import io.muster.node.storage.GroupIds;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.node.write.CommandCompatibility;
 import io.muster.node.write.EntryStamp;
@@ -89,6 +90,11 @@ public record GroupContext(
 
     boolean isService() {
         return name.startsWith("muster-");
+    }
+
+    /** Returns whether the catalog lets this group hold elections. */
+    boolean mayElect() {
+        return id == GroupIds.CATALOG || node.peerAdmission().catalog().mayElect();
     }
 
     SessionOpener sessionOpener(LongSupplier knownCommit) {

@@ -1,7 +1,9 @@
 package io.muster.node.loop;
 
+import io.muster.ClusterStatus.Phase;
 import io.muster.CommandId;
 import io.muster.MusterException;
+import io.muster.NotReadyException;
 import io.muster.apply.entry.Envelope;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.AppliedCall;
@@ -150,9 +152,8 @@ public final class GroupDriver {
                 groupContext.node().self(),
                 groupContext.node().peerAdmission(),
                 () -> replica.members(),
-                () -> placement.mayVote(replica));
-        this.generations = new GenerationFence(
-                groupContext.name(), groupContext.node().config().timing().electionTimeout(), this::status);
+                () -> placement.mayVote(replica) && groupContext.mayElect());
+        this.generations = new GenerationFence(this::status);
         this.leadership = new LeadershipTracker(groupContext, events, coordinator.placement());
         this.forwarded = new ForwardedWrites(leadership, coordinator, proposals, queue, answers);
         open(start.restored());
@@ -173,20 +174,19 @@ public final class GroupDriver {
     }
 
     /**
-     * Stops passing input to the local Raft replica, in preparation for deleting the replica's log and state. Pending
-     * reads fail. Writes by local callers are still forwarded to the leader.
+     * Stops passing input to the local Raft replica, in preparation for deleting the replica's log and state. The
+     * pending reads of a placed shard fail. Writes by local callers are still forwarded to the leader.
      */
     public void freeze() {
         begin();
         steps.freeze();
-        reads.close(placement.notHere());
+        if (placement.placed()) {
+            reads.close(placement.notHere());
+        }
         publish();
     }
 
-    /**
-     * Starts an empty Raft replica in place of the one that {@link #freeze} stopped, after that replica's log and state
-     * have been deleted.
-     */
+    /** Starts a Raft replica in place of the one that {@link #freeze} stopped, whose log and state were deleted. */
     public void reopen(Restored empty) {
         begin();
         open(empty);
@@ -199,8 +199,7 @@ public final class GroupDriver {
         begin();
         changed = true;
         EntryId commit = report.commit();
-        return (!Generation.isEstablished(commit.index())
-                        || generations.acceptsLeader(commit.term(), replica.term(), now))
+        return (!Generation.isEstablished(commit.index()) || generations.acceptsLeader(commit.term(), replica.term()))
                 && placement.onReport(report, now);
     }
 
@@ -339,17 +338,27 @@ public final class GroupDriver {
         }
         changed = true;
         Abandonment.endCalls(groupContext.node(), published(), calls, reads, now);
+        refuseUnlessBegun();
         queue.tick(now);
         calls.tick(now);
         reads.tick(now);
         coordinator.tick(published().status(), now);
     }
 
+    /** Fails the waiting calls while a member keeps this group from beginning. */
+    private void refuseUnlessBegun() {
+        String obstacle = groupContext.node().peerAdmission().catalog().obstacle(groupContext.name());
+        if (obstacle != null && (calls.waits() || reads.hasPending())) {
+            calls.refuseAll(id -> new NotReadyException(Phase.RUNNING, obstacle, id), now);
+            reads.close(new NotReadyException(Phase.RUNNING, obstacle, null));
+        }
+    }
+
     void received(Message message) {
         // Ignores TimeoutNow while stopping: this node has just given up leadership, and would refuse all writes.
         boolean late =
                 message instanceof Message.TimeoutNow && groupContext.node().stopping();
-        if (!late && generations.accepts(message, replica.term(), outlets.now()) && fence.accepts(message)) {
+        if (!late && generations.accepts(message, replica.term()) && fence.accepts(message)) {
             step(new Input.Received(publisher.lag().withoutStaleQuiesce(message, outlets.tick())));
         }
     }

@@ -57,7 +57,9 @@ public final class ReplicaPlacement {
         MusterConfig config = group.node().config();
         if (config.client() || (group.id() > 0 && GroupIds.isPlaced(group.name(), config))) {
             placed = true;
-            coordinator.keepMembers();
+            coordinator.admitWhile(() -> false);
+        } else if (group.id() != GroupIds.CATALOG) {
+            coordinator.admitWhile(() -> !group.node().peerAdmission().catalog().isAdopted());
         }
         if (config.client()) {
             holds = false;

@@ -4,6 +4,7 @@ import io.muster.ClusterEvent;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.events.EventHub;
 import io.muster.node.membership.MembershipEvents;
+import io.muster.node.storage.Generation;
 import io.muster.raft.Membership;
 import io.muster.raft.Status;
 import java.util.List;
@@ -32,7 +33,9 @@ final class StatusPublisher {
             Status initial,
             long recoveredAt) {
 
-        this.recoveredAt = recoveredAt;
+        // The first entry has no command. A group that begins beside running callers must not refuse their reads for
+        // it.
+        this.recoveredAt = Generation.isEstablished(recoveredAt) ? recoveredAt : 0;
         this.group = group;
         this.heartbeatTicks = heartbeatTicks;
         this.hub = hub;

@@ -22,13 +22,18 @@ import org.jspecify.annotations.Nullable;
  * A request to a group's leader for a membership change, a leadership transfer or a backup id.
  *
  * <p>It states the desired result, so it is idempotent. The encoding is a MessagePack map, {@code {members: [[id, kind,
- * address], ..]}}, {@code {leader: key}} or {@code {backups: id}}. Unknown keys are skipped.
+ * address], ..], floor: n}}, {@code {leader: key}} or {@code {backups: id}}. The floor is optional, and unknown keys
+ * are skipped.
  *
  * @param changes the membership changes; empty for a leadership transfer
  * @param leader the key of the transfer target, or 0 for the most suitable voter
  * @param backupId the {@link MemberInfo#backupId} that the group gets unless it has one, or 0
+ * @param floor the number of voters that must remain if a voter is removed, or 0
  */
-public record AdminRequest(List<MemberChange> changes, long leader, long backupId) {
+public record AdminRequest(List<MemberChange> changes, long leader, long backupId, int floor) {
+    /** The text in the refusal of a request that would go below its floor. */
+    public static final String NO_SURPLUS = "the cluster has no voter to spare";
+
     private static final int CHANGES_MAX = Membership.MEMBERS_MAX;
 
     public AdminRequest {
@@ -39,47 +44,20 @@ public record AdminRequest(List<MemberChange> changes, long leader, long backupI
         if (changes.isEmpty()) {
             throw new IllegalArgumentException("no change was asked for");
         }
-        return new AdminRequest(changes, 0, 0);
+        return new AdminRequest(changes, 0, 0, 0);
     }
 
     public static AdminRequest leader(long key) {
-        return new AdminRequest(List.of(), key, 0);
+        return new AdminRequest(List.of(), key, 0, 0);
     }
 
     public static AdminRequest backups(long id) {
-        return new AdminRequest(List.of(), 0, id);
+        return new AdminRequest(List.of(), 0, id, 0);
     }
 
-    /**
-     * Returns a request for the membership changes that turn the configuration {@code group} into {@code model}. The
-     * request is empty if both have the same members and voters.
-     */
-    public static AdminRequest towards(Membership group, Membership model) {
-        List<MemberChange> changes = new ArrayList<>();
-        for (Membership.Member member : model.members()) {
-            MemberInfo profile = MemberInfo.of(member);
-            Membership.Member present = group.member(member.key());
-            boolean votes = votes(member);
-            boolean lacks = present == null || (votes && !votes(present));
-            if (lacks && present != null) {
-                changes.add(MemberChange.promote(profile.id()));
-            } else if (lacks && !profile.address().isEmpty()) {
-                MemberChange.Kind kind = votes ? MemberChange.Kind.ADD : MemberChange.Kind.ADD_LEARNER;
-                changes.add(new MemberChange(profile.id(), kind, profile.address()));
-            } else if (present != null && !votes && votes(present)) {
-                changes.add(MemberChange.demote(profile.id()));
-            }
-        }
-        for (Membership.Member member : group.members()) {
-            if (member.standing() != Standing.GONE && model.member(member.key()) == null) {
-                changes.add(MemberChange.remove(MemberInfo.of(member).id()));
-            }
-        }
-        return new AdminRequest(changes, 0, 0);
-    }
-
-    private static boolean votes(Membership.Member member) {
-        return member.standing() == Standing.VOTER || MemberInfo.of(member).awaitsPromotion();
+    /** Returns a copy that removes a voter only if {@code voters} remain, two of which have a state. */
+    public AdminRequest keeping(int voters) {
+        return new AdminRequest(changes, leader, backupId, voters);
     }
 
     /**
@@ -109,6 +87,15 @@ public record AdminRequest(List<MemberChange> changes, long leader, long backupI
             }
         }
         Map<Long, MemberInfo> voters = voters(group, open, completed);
+        if (floor > 0
+                && voters.size() < group.electorate().voters().size()
+                && (voters.size() < floor
+                        || voters.values().stream()
+                                        .filter(voter -> !voter.witness())
+                                        .count()
+                                < 2)) {
+            throw new IllegalArgumentException(NO_SURPLUS + ": " + ids(voters.values()) + " would remain");
+        }
         if (!open.isEmpty() && !voters.isEmpty()) {
             requireVoterWithState(voters.values());
             if (voters.keySet().stream().noneMatch(mayLead::test)) {
@@ -183,7 +170,11 @@ public record AdminRequest(List<MemberChange> changes, long leader, long backupI
 
     Payload encode() {
         Packer packer = new Packer(64);
-        packer.map(1);
+        packer.map(floor == 0 ? 1 : 2);
+        if (floor != 0) {
+            packer.string("floor");
+            packer.integer(floor);
+        }
         if (backupId != 0) {
             packer.string("backups");
             packer.integer(backupId);
@@ -214,17 +205,19 @@ public record AdminRequest(List<MemberChange> changes, long leader, long backupI
         try {
             Unpacker in = new Unpacker(bytes);
             AdminRequest found = null;
+            int floor = 0;
             for (int keys = in.map(); keys > 0; keys--) {
                 switch (in.string()) {
                     case "leader" -> found = leader(in.integer());
                     case "members" -> found = members(changes(in));
                     case "backups" -> found = backups(in.integer());
+                    case "floor" -> floor = in.integer(0, Membership.MEMBERS_MAX);
                     default -> in.skip();
                 }
             }
             in.end();
             in.finish();
-            return found;
+            return found == null ? null : found.keeping(floor);
         } catch (MalformedValueException | IllegalArgumentException e) {
             return null;
         }

@@ -1,10 +1,13 @@
 package io.muster.node.membership;
 
+import io.muster.config.PeerList;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.peer.CatalogView;
 import io.muster.node.peer.JoinRequests;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Membership;
 import io.muster.raft.Membership.Standing;
 import io.muster.raft.Payload;
@@ -13,12 +16,13 @@ import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Computes the membership changes that a leader makes without a request.
  *
- * <p>It admits joining nodes, promotes learners that have caught up, readmits members that lost their data, removes
- * dead members, and records each member's directory id and address. One change runs at a time.
+ * <p>It admits joining nodes, promotes learners that have caught up, readmits members that lost their data, and
+ * records each member's directory id and address. One change runs at a time.
  */
 @ConfinedTo("loop")
 final class Autopilot {
@@ -29,14 +33,15 @@ final class Autopilot {
     private static final long NEARLY_ENTRIES = 1024;
 
     private final NodePorts node;
-    private final DeadMemberCleanup dead;
+
     // The configuration that due() last examined. While neither the configuration nor the information about the peers
     // changes, due() can skip its search for membership changes.
     private Membership known = Membership.NONE;
     private long peerVersion;
     // Whether due() must look for changes again even if the configuration and the peers are unchanged.
     private boolean pending;
-    private boolean keepsMembers;
+    private BooleanSupplier admits = () -> true;
+    private boolean warned;
     // The time until which the leader waits for all members to report the ids of their data directories. After this
     // time, the leader appends a configuration entry with the ids that it has received so far.
     private long recordIdsAt;
@@ -47,7 +52,6 @@ final class Autopilot {
 
     Autopilot(NodePorts node) {
         this.node = node;
-        this.dead = new DeadMemberCleanup(node.config().membership().autopilot(), node.self(), node::connected);
     }
 
     /**
@@ -58,13 +62,11 @@ final class Autopilot {
         PeerAdmission others = node.peerAdmission();
         boolean same = seen.membership().equals(known) && others.peerVersion() == peerVersion;
         boolean idsDue = awaitsIds && recordIdsAt - now <= 0;
-        List<Membership.Change> gone = keepsMembers ? List.of() : dead.due(seen, now);
+
         if (seen.membershipIndex() > seen.commit()) {
             return List.of();
         }
-        if (!gone.isEmpty()) {
-            return gone;
-        }
+
         if (same && !pending && !idsDue && others.joinRequests().all().isEmpty()) {
             return List.of();
         }
@@ -73,7 +75,7 @@ final class Autopilot {
         List<Membership.Change> due = new ArrayList<>();
         addPromotionsAndAddresses(seen, due);
         readmitReplaced(seen.membership(), now, due);
-        admitJoiningNodes(seen.membership(), due);
+        admitJoiningNodes(seen, due);
         List<Membership.Change> all = completed(seen.membership(), due);
         if (due.isEmpty() && !all.isEmpty() && !isWorthAnEntry(seen.membership(), all, now)) {
             return List.of();
@@ -98,6 +100,7 @@ final class Autopilot {
             boolean awaitsPromotion = member.standing() == Standing.LEARNER && logged.awaitsPromotion();
             boolean ready = awaitsPromotion
                     && holdsLog(seen, member.key())
+                    && node.connected(member.key())
                     && !node.peerAdmission().peerRegistry().isQuarantined(member.key());
             pending |= awaitsPromotion;
             if (moved || ready) {
@@ -177,12 +180,13 @@ final class Autopilot {
      * Adds to {@code due} a membership change for each pending join request. A new node is added as a learner. An
      * existing member that has lost its data becomes a learner, and the id of its new data directory is recorded.
      */
-    private void admitJoiningNodes(Membership group, List<Membership.Change> due) {
+    private void admitJoiningNodes(Status seen, List<Membership.Change> due) {
+        Membership group = seen.membership();
         for (JoinRequests.JoinRequest request :
                 node.peerAdmission().joinRequests().all()) {
             long key = NodeKey.of(request.id());
             Membership.Member member = group.member(key);
-            if (member == null && request.joins() && !keepsMembers) {
+            if (member == null && request.joins() && mayJoin(request, seen)) {
                 MemberInfo next = new MemberInfo(
                         request.id(), request.address(), request.directoryId(), request.votes(), request.witness());
                 due.add(new Membership.Change(key, Standing.LEARNER, next.encode()));
@@ -196,6 +200,24 @@ final class Autopilot {
                 }
             }
         }
+    }
+
+    private boolean mayJoin(JoinRequests.JoinRequest request, Status seen) {
+        if (PeerList.hasOnlySelf(node.config())) {
+            if (!warned) {
+                warned = true;
+                System.getLogger(NodeLogger.NAME)
+                        .log(
+                                System.Logger.Level.WARNING,
+                                PeerList.adviceToGrow(node.config().node().id(), request.id()));
+            }
+            return false;
+        }
+        CatalogView catalog = node.peerAdmission().catalog();
+        // The record of an operator's removal precedes the configuration, and may not be applied yet.
+        return admits.getAsBoolean()
+                && (!catalog.isAdopted() || seen.applied() >= seen.membershipIndex())
+                && !catalog.wasRemoved(NodeKey.of(request.id()), request.directoryId());
     }
 
     /**
@@ -262,13 +284,8 @@ final class Autopilot {
                 key, standing, member.withBackupId(backupId).encode());
     }
 
-    /** Disables, for this group, the automatic admission of joining nodes and the automatic removal of dead members. */
-    void keepMembers() {
-        keepsMembers = true;
-    }
-
-    /** Tracks which members are disconnected while this node is not the leader. */
-    void observe(Status seen, long now) {
-        dead.observe(seen, now);
+    /** Lets this group admit joining nodes only while a condition holds. */
+    void admitWhile(BooleanSupplier condition) {
+        admits = condition;
     }
 }

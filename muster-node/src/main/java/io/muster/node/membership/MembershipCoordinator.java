@@ -1,8 +1,10 @@
 package io.muster.node.membership;
 
+import io.muster.MemberChange;
 import io.muster.MembershipException;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
+import io.muster.config.PeerList;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.RefusalCode;
 import io.muster.node.call.RefusalMapper;
@@ -22,6 +24,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -96,9 +101,23 @@ public final class MembershipCoordinator {
         followsPriority = false;
     }
 
-    /** Disables the automatic admission of joining nodes and the automatic removal of dead ones. */
-    public void keepMembers() {
-        autopilot.keepMembers();
+    /** Lets this group admit joining nodes only while a condition holds. */
+    public void admitWhile(BooleanSupplier condition) {
+        autopilot.admitWhile(condition);
+    }
+
+    /** Proposes changes that this node has computed as the leader. They are dropped if another change is under way. */
+    public void propose(List<Membership.Change> changes) {
+        submit(changes, _ -> {});
+    }
+
+    /** Proposes the next changes that give this group the members of the catalog. */
+    public void follow(Membership model) {
+        Membership group = status.get().membership();
+        List<Membership.Change> changes = MemberAlignment.towards(group, model, node::alive);
+        if (!changes.isEmpty()) {
+            propose(autopilot.completed(group, changes));
+        }
     }
 
     public LeaderPlacement placement() {
@@ -201,6 +220,15 @@ public final class MembershipCoordinator {
             placement.transfer(adminRequest.leader(), answer);
             return;
         }
+        MemberChange added = adminRequest.changes().stream()
+                .filter(change -> !change.address().isEmpty()
+                        && !change.id().equals(node.config().node().id()))
+                .findFirst()
+                .orElse(null);
+        if (added != null && PeerList.hasOnlySelf(node.config())) {
+            answer.accept(impossible(PeerList.adviceToGrow(node.config().node().id(), added.id())));
+            return;
+        }
         List<Membership.Change> open;
         try {
             open = adminRequest.against(
@@ -229,10 +257,39 @@ public final class MembershipCoordinator {
     private void submit(List<Membership.Change> changes, Answer answer) {
         if (changes.isEmpty()) {
             answer.accept(null);
+        } else if (!node.peerAdmission().catalog().isEstablished()
+                && BirthMark.of(status.get().membership()) != null) {
+            answer.accept(new MembershipException(
+                    MembershipException.Reason.PENDING, "the members are creating their catalog: try again"));
+        } else if (losesQuorum(changes)) {
+            answer.accept(
+                    impossible(
+                            "most of the remaining voters do not answer, so the change could never complete. Remove those first"));
         } else {
             asked.put(++requests, answer);
             replica.accept(new Input.MembershipAsked(requests, changes));
         }
+    }
+
+    /** Returns whether the changes take the vote of a running member, and leave no running majority. */
+    private boolean losesQuorum(List<Membership.Change> changes) {
+        Set<Long> voters =
+                new TreeSet<>(status.get().membership().electorate().voters().keys());
+        boolean takesVote = false;
+        for (Membership.Change change : changes) {
+            if (change.standing() == Standing.VOTER) {
+                voters.add(change.key());
+            } else if (voters.remove(change.key())) {
+                takesVote |= node.alive(change.key());
+            }
+        }
+        return takesVote
+                && !voters.isEmpty()
+                && 2
+                                * voters.stream()
+                                        .filter(key -> key == node.self() || (node.connected(key) && node.alive(key)))
+                                        .count()
+                        <= voters.size();
     }
 
     private static MembershipException impossible(String why) {
@@ -276,15 +333,10 @@ public final class MembershipCoordinator {
         if (seen.role() == Role.LEADER && unfit) {
             placement.stepAside(seen);
         } else if (seen.role() == Role.LEADER) {
-            List<Membership.Change> due = autopilot.due(seen, now);
-            if (!due.isEmpty()) {
-                replica.accept(new Input.MembershipAsked(++requests, due));
-            }
+            propose(autopilot.due(seen, now));
             if (followsPriority) {
                 placement.maybeYield(seen, now);
             }
-        } else {
-            autopilot.observe(seen, now);
         }
     }
 }

@@ -61,7 +61,10 @@ enum AdmissionDecision {
         }
         boolean ahead = handshake.membershipVersion() > logs.membershipVersion(key)
                 || logs.anyGroupRecords(key, now.directoryId());
-        return ahead && !quarantined ? EXPECT : OTHER_DIRECTORY;
+        // A group without a leader readmits nobody. It must not keep the peer from the entries that end its quarantine.
+        boolean readmitted =
+                quarantined ? replaced && logs.withLeaders().confirmsDirectory(key, now.directoryId()) : ahead;
+        return readmitted ? EXPECT : OTHER_DIRECTORY;
     }
 
     static NodeMetadata.PeerIdentity directoryOf(Hello theirs) {

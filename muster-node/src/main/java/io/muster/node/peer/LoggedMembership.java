@@ -99,6 +99,12 @@ record LoggedMembership(
         return groups.get().stream().allMatch(each -> each.leader() == 0);
     }
 
+    /** Returns this view without the groups that have no leader. */
+    LoggedMembership withLeaders() {
+        return new LoggedMembership(
+                () -> groups.get().stream().filter(each -> each.leader() != 0).toList(), staticGroups, unplaced);
+    }
+
     /**
      * Returns the highest voter count among the groups that are replicated on all nodes. Returns 0 unless the node
      * {@code self} is a voter in every one of these groups.

@@ -35,8 +35,9 @@ public final class NodeContext implements NodePorts {
     private final NodeHealth health;
     private final NodeMetrics metrics;
     private final PeerAdmission peerAdmission;
-    private final PreviousBuild previousBuild = new PreviousBuild();
-    private final ConnectedClients clients = new ConnectedClients();
+    private final PreviousBuild previousBuild;
+    private final ConnectedClients clients;
+    private final boolean usesReserve;
 
     public NodeContext(
             MusterConfig config,
@@ -57,6 +58,33 @@ public final class NodeContext implements NodePorts {
         this.health = health;
         this.metrics = metrics;
         this.peerAdmission = peerAdmission;
+        this.previousBuild = new PreviousBuild();
+        this.clients = new ConnectedClients();
+        this.usesReserve = false;
+    }
+
+    private NodeContext(NodeContext node) {
+        this.config = node.config;
+        this.self = node.self;
+        this.cluster = node.cluster;
+        this.knownMembers = node.knownMembers;
+        this.addresses = node.addresses;
+        this.transport = node.transport;
+        this.failureDetector = node.failureDetector;
+        this.health = node.health;
+        this.metrics = new NodeMetrics();
+        this.peerAdmission = node.peerAdmission;
+        this.previousBuild = node.previousBuild;
+        this.clients = node.clients;
+        this.usesReserve = true;
+    }
+
+    /**
+     * Returns the context of the catalog. Its calls are not in the application's metrics. Its entries are taken while
+     * the disk or the heap is nearly full, because retiring a group frees space.
+     */
+    public NodeContext ofCatalog() {
+        return new NodeContext(this);
     }
 
     @Override
@@ -168,7 +196,9 @@ public final class NodeContext implements NodePorts {
 
     @Override
     public @Nullable MusterException full(@Nullable CommandId id, LongSupplier underway) {
-        return health.full(id, () -> underway.getAsLong() > config.storage().segmentSize() / UNDERWAY);
+        return usesReserve
+                ? null
+                : health.full(id, () -> underway.getAsLong() > config.storage().segmentSize() / UNDERWAY);
     }
 
     @Override

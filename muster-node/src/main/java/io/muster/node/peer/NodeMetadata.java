@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param joins whether the node joined an existing cluster, and so must not bootstrap one
  * @param peers the recorded peers, by node key
  * @param witness whether a witness has made this directory, so that there is no state in it
- * @param fullyJoined whether all static groups recorded this directory at some start, so that the node is an initial
- *     member of static groups added later
+ * @param hasBeenReady whether a node that has joined was ready once with this directory, which all its groups then
+ *     recorded
  * @param readmissionVersion the sum of the configuration indexes at the last readmission, or 0; stored because after a
  *     restart the log may not show them as committed
  * @param incarnations the ids of the latest incarnations, newest first
@@ -36,7 +36,7 @@ public record NodeMetadata(
         boolean joins,
         Map<Long, PeerIdentity> peers,
         boolean witness,
-        boolean fullyJoined,
+        boolean hasBeenReady,
         long readmissionVersion,
         List<Long> incarnations,
         ClusterTraits traits) {
@@ -128,7 +128,7 @@ public record NodeMetadata(
                 joins,
                 peers,
                 witness,
-                fullyJoined,
+                hasBeenReady,
                 readmissionVersion,
                 next,
                 traits);
@@ -170,28 +170,21 @@ public record NodeMetadata(
      * opposed to an earlier directory that was lost.
      *
      * <p>A group's first configuration may record no directory id. The result is then true if the node bootstrapped the
-     * cluster with its current directory. For a group declared at startup, it is also true if all such groups had
-     * recorded that directory at some startup of the node ({@link #fullyJoined}).
+     * cluster with its current directory. For a static group, it is also true if the node {@link #hasBeenReady}.
      *
      * @param loggedId the directory id in the configuration, or 0
      */
     public boolean refersToThisDirectory(int group, long loggedId) {
-        return loggedId == 0 ? !joins || (group >= 0 && fullyJoined) : loggedId == directoryId;
+        return loggedId == 0 ? !joins || (group >= 0 && hasBeenReady) : loggedId == directoryId;
     }
 
-    /**
-     * Returns whether this node was started to join an existing cluster and is not yet known to be a member of all
-     * groups that are declared at startup. The log of a joining node may hold only outdated configurations.
-     */
+    /** Returns whether this node has joined an existing cluster, and has never been ready with this directory. */
     public boolean isJoining() {
-        return joins && !fullyJoined;
+        return joins && !hasBeenReady;
     }
 
-    /**
-     * Returns a copy of this metadata with {@code fullyJoined} set to true. The flag means that the node has finished
-     * joining: every group declared at startup lists it with its current data directory id.
-     */
-    public NodeMetadata afterJoining() {
+    /** Returns a copy of this metadata in which the node {@link #hasBeenReady}. */
+    public NodeMetadata afterReadiness() {
         return new NodeMetadata(
                 directoryId,
                 starts,
@@ -208,12 +201,10 @@ public record NodeMetadata(
     /**
      * Returns whether a peer's handshake proves that this node has lost its data or runs on an old copy. Called when
      * the local log lists this node as the only voter, but an unknown peer reports a newer configuration.
-     *
-     * @param justStarted whether this node has just started
      */
-    boolean isDataLossProven(HandshakeInfo handshake, boolean justStarted) {
+    boolean isDataLossProven(HandshakeInfo handshake) {
         // A different directory id alone is no proof: it could come from a misconfigured cluster with the same names.
-        return quarantined || handshake.peerDirectoryId() == directoryId || (justStarted && starts == 1);
+        return quarantined || handshake.peerDirectoryId() == directoryId;
     }
 
     /**
@@ -240,7 +231,7 @@ public record NodeMetadata(
      */
     NodeMetadata readmitted(long version) {
         return new NodeMetadata(
-                directoryId, starts, false, joins, peers, witness, fullyJoined, version, incarnations, traits);
+                directoryId, starts, false, joins, peers, witness, hasBeenReady, version, incarnations, traits);
     }
 
     public NodeMetadata ofWitness(boolean asWitness) {
@@ -251,7 +242,7 @@ public record NodeMetadata(
                 joins,
                 peers,
                 asWitness,
-                fullyJoined,
+                hasBeenReady,
                 readmissionVersion,
                 incarnations,
                 traits);
@@ -277,7 +268,7 @@ public record NodeMetadata(
                 joins,
                 next,
                 witness,
-                fullyJoined,
+                hasBeenReady,
                 readmissionVersion,
                 incarnations,
                 traits);
@@ -291,7 +282,7 @@ public record NodeMetadata(
                 joins,
                 peers,
                 witness,
-                fullyJoined,
+                hasBeenReady,
                 readmissionVersion,
                 incarnations,
                 known);

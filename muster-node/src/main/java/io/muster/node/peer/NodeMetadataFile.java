@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * 0  8 magic "MUSTERDI"    16 8 number of the page    32 8 starts                       44 4 count
  * 8  4 crc32c of 12..8191  24 8 directory id          40 4 flags: 1 quarantined, 2 joins,
- *                                                                        4 witness, 8 fully joined,
+ *                                                                        4 witness, 8 has been ready,
  *                                                                        16 to 64 the cluster's traits
  * 12 4 version = 1         48 count times: key u64 | directory id u64 | starts u64 | incarnation u64
  *                          then count times, as far as there is room: hash of the services u32
@@ -44,7 +44,7 @@ public final class NodeMetadataFile {
     private static final int QUARANTINED = 1;
     private static final int JOINS = 2;
     private static final int WITNESS = 4;
-    private static final int FULLY_JOINED = 8;
+    private static final int HAS_BEEN_READY = 8;
     private static final int TRAITS_SHIFT = 4;
 
     private final @Nullable LogDevice device;
@@ -147,7 +147,7 @@ public final class NodeMetadataFile {
                 (flags & JOINS) != 0,
                 met,
                 (flags & WITNESS) != 0,
-                (flags & FULLY_JOINED) != 0,
+                (flags & HAS_BEEN_READY) != 0,
                 bytes.getLong(at + READMISSION_VERSION),
                 incarnations,
                 ClusterTraits.of(flags >> TRAITS_SHIFT));
@@ -163,7 +163,7 @@ public final class NodeMetadataFile {
                         | (metadata.joins() ? JOINS : 0)
                         | (metadata.witness() ? WITNESS : 0)
                         | (metadata.traits().bits() << TRAITS_SHIFT)
-                        | (metadata.fullyJoined() ? FULLY_JOINED : 0));
+                        | (metadata.hasBeenReady() ? HAS_BEEN_READY : 0));
         slot.putInt(44, metadata.peers().size()).putLong(READMISSION_VERSION, metadata.readmissionVersion());
         slot.position(HEAD);
         metadata.peers()

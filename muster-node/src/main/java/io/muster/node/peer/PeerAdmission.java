@@ -27,7 +27,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -58,8 +57,8 @@ public final class PeerAdmission implements HandshakePolicy {
     private LoggedMembership logs = LoggedMembership.NONE;
     private Supplier<List<String>> addresses = List::of;
     private Supplier<Map<Integer, Long>> established = Map::of;
-    private Supplier<Map<Integer, Long>> unused = Map::of;
-    private Consumer<Map<Integer, Long>> unusedElsewhere = _ -> {};
+    private long groups;
+    private final CatalogView catalog = new CatalogView();
     private Map<Integer, Long> places = Map.of();
     private Function<Map<Integer, Long>, @Nullable String> moved = _ -> null;
     private final RemovalNotice removal = new RemovalNotice();
@@ -67,7 +66,6 @@ public final class PeerAdmission implements HandshakePolicy {
     private final Map<Long, String> moves = new TreeMap<>();
     private boolean leaving;
     private long warnedAt;
-    private long startedAt;
 
     public PeerAdmission(
             MusterConfig config,
@@ -102,20 +100,15 @@ public final class PeerAdmission implements HandshakePolicy {
             Supplier<List<String>> members) {
         logs = new LoggedMembership(replicas, staticGroups, unplaced);
         addresses = members;
-        startedAt = environment.nanoTime();
     }
 
     /**
-     * Sets the sources of {@link HandshakeInfo#groupTerms}, and the receiver of the members' unused groups. Must be
-     * called before the first handshake.
+     * Sets the source of {@link HandshakeInfo#groupTerms}, and {@link HandshakeInfo#groups}. Must be called before the
+     * first handshake.
      */
-    public void report(
-            Supplier<Map<Integer, Long>> begunAgain,
-            Supplier<Map<Integer, Long>> lacking,
-            Consumer<Map<Integer, Long>> receiver) {
+    public void report(Supplier<Map<Integer, Long>> begunAgain, long hashOfGroups) {
         established = begunAgain;
-        unused = lacking;
-        unusedElsewhere = receiver;
+        groups = hashOfGroups;
     }
 
     /**
@@ -154,8 +147,9 @@ public final class PeerAdmission implements HandshakePolicy {
                 isProbeReply ? Set.of() : peerRegistry.commands(),
                 isProbeReply ? 0 : clockGuard.reported(),
                 own.traits(),
-                (isProbeReply ? established : unused).get(),
-                isProbeReply ? Map.of() : places);
+                isProbeReply ? established.get() : Map.of(),
+                isProbeReply ? Map.of() : places,
+                isProbeReply ? groups : 0);
     }
 
     /**
@@ -171,8 +165,8 @@ public final class PeerAdmission implements HandshakePolicy {
 
     private HandshakeInfo.Admission requestedAdmission(NodeMetadata own) {
         boolean votes = config.membership().votes();
-        boolean rejoins =
-                temporary && !leaving && (removal.reportedBy() != null || logs.isMissingFromStaticGroup(self));
+        boolean returns = returnsByItself();
+        boolean rejoins = returns && !leaving && (removal.reportedBy() != null || logs.isMissingFromStaticGroup(self));
         if (own.quarantined()) {
             return logs.knowsAnyGroup() && !rejoins
                     ? HandshakeInfo.Admission.AGAIN
@@ -180,26 +174,55 @@ public final class PeerAdmission implements HandshakePolicy {
         }
         // Also asks to join if a group has no known leader: it may have removed this node while it was down. If this
         // node is still a member, the request has no effect.
-        rejoins |= temporary && !logs.allLed();
+        rejoins |= returns && !logs.allLed();
         if (leaving || config.client() || (logs.knowsAllStaticGroups() && !rejoins)) {
             return HandshakeInfo.Admission.NOTHING;
         }
         return votes ? HandshakeInfo.Admission.VOTER : HandshakeInfo.Admission.LEARNER;
     }
 
-    /**
-     * Returns whether this node is still waiting to be added to at least one group. Each group's leader adds the node
-     * separately, so the node keeps sending join requests while this method returns true.
-     */
+    /** Returns whether this node asks to join again after a removal. The catalog refuses it after an operator's. */
+    public boolean returnsByItself() {
+        return temporary || catalog.isAdopted();
+    }
+
+    /** Returns whether this node has joined the cluster, and has never been ready with its directory. Thread-safe. */
+    public boolean isJoining() {
+        return metadata.current().isJoining();
+    }
+
+    /** Returns whether this node has formed its cluster in this run. */
+    public boolean hasJustFounded() {
+        return !metadata.current().joins() && metadata.current().starts() == 1;
+    }
+
+    /** Stores that this node has been ready, provided that all its groups have recorded its directory. */
+    public void onReady() {
+        NodeMetadata own = metadata.current();
+        if (own.isJoining() && !own.quarantined() && logs.confirmsDirectory(self, own.directoryId())) {
+            metadata.change(own.afterReadiness());
+        }
+    }
+
+    /** Returns this node's directory id, which is new at each start of a node without storage. Thread-safe. */
+    public long directoryId() {
+        return metadata.current().directoryId();
+    }
+
+    public CatalogView catalog() {
+        return catalog;
+    }
+
+    /** Returns whether this node still waits to be added to a group, and so keeps sending join requests. */
     public boolean awaitsAdmission() {
         HandshakeInfo.Admission requestedAdmission = requestedAdmission(metadata.current());
         return requestedAdmission == HandshakeInfo.Admission.VOTER
                 || requestedAdmission == HandshakeInfo.Admission.LEARNER;
     }
 
-    /** Makes a temporary member stop asking to join, because it is about to leave. Does nothing on other members. */
+    /** Makes a stopping node stop asking to join, because it may be about to leave. */
     public void leave() {
-        leaving = temporary;
+        leaving = true;
     }
 
     /** Handles a peer's answer to a probe, which tells whether this node is still a member. */
@@ -241,7 +264,6 @@ public final class PeerAdmission implements HandshakePolicy {
         }
         if (refusal == null) {
             clockGuard.note(theirs.key(), theirs.info().clockMillis());
-            unusedElsewhere.accept(theirs.info().groupTerms());
         }
         return refusal;
     }
@@ -413,7 +435,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 "'" + theirs.nodeId() + "' is a member of this cluster, but this node's log lists no other member";
         String remedy = "Stop this node, empty muster.data.dir, and start it with muster.bootstrap.join=true and the"
                 + " members in muster.peers";
-        if (metadata.current().isDataLossProven(theirs.info(), now - startedAt < JoinRequests.TTL_NANOS)) {
+        if (metadata.current().isDataLossProven(theirs.info())) {
             onGoodbye(DisconnectReason.OLD_DATA, what + ": its data is lost or an old copy. " + remedy, theirs.key());
         } else if (warnedAt == 0 || now - warnedAt > WARNING_NANOS) {
             // The peer could also be a misconfigured node of another cluster, so this is only a warning.

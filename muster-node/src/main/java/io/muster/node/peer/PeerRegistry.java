@@ -283,14 +283,6 @@ public final class PeerRegistry {
         return mixed;
     }
 
-    /**
-     * Returns whether the set of command types that a peer can apply differs from this node's, as during a rolling
-     * upgrade.
-     */
-    public boolean differs(long key) {
-        return peer(key).lacking != null;
-    }
-
     /** Returns the latest handshake of a peer, or null if there was none. */
     public @Nullable HandshakeInfo of(long key) {
         return peer(key).handshake;

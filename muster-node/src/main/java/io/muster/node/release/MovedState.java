@@ -5,7 +5,6 @@ import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.apply.handler.HandlerTraits;
 import io.muster.codes.NodeCodes;
-import io.muster.node.storage.Generation;
 import io.muster.node.storage.GroupIds;
 import io.muster.node.storage.NodeStorage;
 import io.muster.release.CodeOutline;
@@ -114,21 +113,6 @@ public final class MovedState {
             }
         }
         return null;
-    }
-
-    /** Deletes the groups that a refused start has created, which would block the compaction of the log. */
-    public void forgetNewGroups() {
-        ids.forEach((name, id) -> {
-            // A group that this node has never started holds no vote.
-            long term = storage.log().restored(id).hardState().term();
-            if (keepsState(name)
-                    && !hasRun(id)
-                    && (term <= 1 || term == Generation.addedTerm(storage.log()))
-                    && outlines.name(id) == null) {
-                storage.log().forget(id);
-            }
-        });
-        storage.log().force();
     }
 
     /** Returns the groups that have data on this node, and that the build lacks. */

@@ -20,11 +20,13 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,6 +137,11 @@ public final class OutlineFile {
     String name(int group) {
         byte[] name = get(group, GROUP_NAME);
         return name == null ? null : new String(name, StandardCharsets.UTF_8);
+    }
+
+    /** Returns the recorded names of the groups by id. */
+    public synchronized Map<Integer, String> names() {
+        return named.stream().collect(Collectors.toMap(group -> group, group -> Objects.requireNonNull(name(group))));
     }
 
     /** Adds the name of a group, which is durable after the next {@link #save}. */

@@ -51,6 +51,7 @@ public final class RequestRouter {
             "muster.clock.accept",
             "muster.erase",
             "muster.leave",
+            "muster.leave-surplus",
             "muster.placement.snapshot",
             "muster.resume",
             "muster.void");

@@ -5,6 +5,7 @@ import io.muster.duty.Mailbox;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.LoopRequest;
 import io.muster.node.peer.NodePorts;
+import io.muster.node.storage.GroupIds;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.SnapshotMark;
 import io.muster.wire.Call;
@@ -30,8 +31,11 @@ public record SnapshotEvents(Mailbox<LoopEvent> events, Mailbox<LoopRequest> req
 
     @Override
     public void fetched(int group, SnapshotMark mark) {
-        LOG.log(Level.INFO, () -> "fetched a snapshot of group " + group + " at " + mark.last());
-        node.metrics().snapshotFetched();
+        // Every new member fetches the catalog, which says nothing about the application's state.
+        if (group != GroupIds.CATALOG) {
+            LOG.log(Level.INFO, () -> "fetched a snapshot of group " + group + " at " + mark.last());
+            node.metrics().snapshotFetched();
+        }
         node.metrics().observer().snapshotReceived(group, mark.last().index());
         present(group, mark);
     }

@@ -6,6 +6,7 @@ import io.muster.duty.Duty;
 import io.muster.duty.Mailbox;
 import io.muster.duty.WakeSignal;
 import io.muster.log.NoSpaceException;
+import io.muster.node.storage.GroupIds;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.DeltaWriter;
@@ -264,7 +265,9 @@ public final class SnapshotWorker implements Duty {
                 return;
             }
             progress.deltaBytes = 0;
-            progress.metrics.snapshotTaken(progress.size);
+            if (group != GroupIds.CATALOG) {
+                progress.metrics.snapshotTaken(progress.size);
+            }
             progress.metrics.observer().snapshotTaken(group, mark.last().index(), progress.size);
             progress.listener.accept(null);
             progress.tail = mark;

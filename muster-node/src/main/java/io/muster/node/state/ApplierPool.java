@@ -34,11 +34,10 @@ public final class ApplierPool {
 
         /**
          * Classifies a group by its name as an application group, a built-in service or a shard. Each category has its
-         * own threads for applying entries. Built-in names start with {@code muster-}, but {@code muster-groups}, which
-         * lists the groups created at run time, counts as an application group.
+         * own threads for applying entries. Built-in names start with {@code muster-}.
          */
         static Kind of(String group) {
-            if (!group.startsWith("muster-") || group.equals("muster-groups")) {
+            if (!group.startsWith("muster-")) {
                 return APPLICATION;
             }
             return group.startsWith("muster-shard-") ? SHARD : SERVICE;

@@ -164,6 +164,7 @@ final class Captures {
         long applied = open.task.state().applied();
         long index = open.capture.index();
         boolean stored = newest == applied;
+        open.task.state().turn().demand();
         busy = busy
                 || (!(stored && index == Capture.CURRENT)
                         && open.task.state().turn().mustWait());

@@ -573,7 +573,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return last.index();
     }
 
-    String group() {
+    public String group() {
         return group;
     }
 

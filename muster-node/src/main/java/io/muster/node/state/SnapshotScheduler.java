@@ -11,6 +11,7 @@ import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.snapshots.SnapshotProgress;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.snapshots.SnapshotWorker;
+import io.muster.node.storage.GroupIds;
 import io.muster.node.telemetry.NodeMetrics;
 import io.muster.raft.Entry;
 import io.muster.raft.SnapshotMark;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * interval. It is also due when all groups together have written much, because an idle group would otherwise pin the
  * shared log. A large state postpones the default thresholds, because a fixed spacing would make the bytes written
  * quadratic. The log keeps at most the entries since the previous snapshot for followers, and an idle group releases
- * those too.
+ * those too. The catalog, which is nearly always idle, saves after any other group and keeps no entries.
  *
  * <p>A witness writes snapshots without state and can help peers only with its log. It therefore ignores the size rule
  * and keeps all entries since its previous snapshot.
@@ -154,6 +156,8 @@ public final class SnapshotScheduler {
      */
     private long sizes;
 
+    private AtomicLong savedUpTo = new AtomicLong();
+
     private final TreeMap<Integer, Due> groups = new TreeMap<>();
     /**
      * The queue of removed groups whose snapshots must still be deleted. A group leaves the queue when the snapshot
@@ -196,6 +200,11 @@ public final class SnapshotScheduler {
     /** Leaves out the snapshots that the previous build might have to read. Call it before the applier starts. */
     public void respect(PreviousBuild build) {
         previousBuild = build;
+    }
+
+    /** Shares with the node's other appliers the bytes that were logged at the last snapshot of any group. */
+    public void share(AtomicLong loggedAtLastSnapshot) {
+        savedUpTo = loggedAtLastSnapshot;
     }
 
     /** Names the thresholds that are set, and thus never postponed. Call it before the applier starts. */
@@ -322,6 +331,7 @@ public final class SnapshotScheduler {
             boolean large = large(due);
             long others = isCheap(due) ? Math.min(ofOthers, CHEAP_LOG_BYTES) : ofOthers;
             boolean overdue = written - due.logged >= others
+                    || (each.getKey() == GroupIds.CATALOG && isCheap(due) && due.logged < savedUpTo.get())
                     || now - due.since >= config.interval().toNanos();
             if (!due.reserved && due.state.turn().isGranted() && (due.isBusy(now) || !isWanted(due, overdue))) {
                 // Gives the turn back, because the snapshot request has ended or a restore has made it unnecessary.
@@ -426,6 +436,9 @@ public final class SnapshotScheduler {
      */
     private boolean takeTimed(int group, Due due, long now, boolean urgent) {
         SnapshotTurn turn = due.state.turn();
+        if (due.forced) {
+            turn.demand();
+        }
         // Skips the wait for a turn once the log has grown too much, and on a standby, which takes no snapshot anyway.
         boolean atOnce = urgent || due.bytes >= OTHERS * config.bytes() || !due.state.isComparable();
         if (!atOnce && turn.mustWait()) {
@@ -485,7 +498,9 @@ public final class SnapshotScheduler {
             due.progress.copy.release();
             return;
         }
-        due.progress.retain = due.state.isWitness() ? due.entries : Math.min(due.entries, config.retain());
+        long retain = group == GroupIds.CATALOG && isCheap(due) ? 0 : config.retain();
+        due.progress.retain = due.state.isWitness() ? due.entries : Math.min(due.entries, retain);
+        savedUpTo.accumulateAndGet(written, Math::max);
         due.begin(now, written);
         if (skipped) {
             return;

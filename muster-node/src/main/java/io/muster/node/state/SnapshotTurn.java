@@ -29,6 +29,7 @@ public final class SnapshotTurn {
     private @Nullable Runnable coordinator;
     private volatile boolean away;
     private volatile boolean hashing;
+    private volatile boolean demanded;
     // Whether the last capture found the state too large to copy. Only the applier uses this field and the next.
     private boolean large;
     private boolean warned;
@@ -73,6 +74,16 @@ public final class SnapshotTurn {
         large = tooLarge;
     }
 
+    /** Records that a caller waits for the next snapshot, as for a backup or an erasure. */
+    void demand() {
+        demanded = true;
+    }
+
+    /** Returns whether a caller waits for the snapshot, so that it must not be postponed. */
+    public boolean isDemanded() {
+        return demanded;
+    }
+
     /** Records the pause for a state that was too large to copy. Warns once if callers have waited long. */
     void onPaused(String group, String field, long nanos) {
         pause.resize();
@@ -95,6 +106,7 @@ public final class SnapshotTurn {
 
     /** Ends the turn or withdraws the request, because the applier needs it no longer. */
     void finish() {
+        demanded = false;
         step.updateAndGet(now -> now == Step.IDLE ? now : Step.FINISHED);
     }
 

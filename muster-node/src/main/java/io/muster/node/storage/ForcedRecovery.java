@@ -174,6 +174,10 @@ public final class ForcedRecovery {
                     .withTraits(metadata.metadata().traits()));
             identity.succeed(successor.completed());
         }
+        if (kept.stream().noneMatch(group -> group.group() < 0)) {
+            // The catalog then holds nothing that the application has written.
+            kept.removeIf(group -> group.group() == GroupIds.CATALOG);
+        }
         NewCluster made =
                 new NewCluster(id(cluster).toString(), id(known.clusterId()).toString(), kept);
         LOG.log(Level.WARNING, () -> NodeCodes.CLUSTER_RECOVERED + " node " + owner.nodeId() + ": " + made);

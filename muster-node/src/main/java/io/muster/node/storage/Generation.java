@@ -1,24 +1,18 @@
 package io.muster.node.storage;
 
 import io.muster.ApplyContext;
-import io.muster.log.LogStore;
 import io.muster.raft.Restored;
-import java.util.List;
 
 /**
  * Derives from a Raft term which of the groups that have had one name it belongs to.
  *
  * <p>The generation is the {@linkplain ApplyContext#recovery() recovery number} of the term, which all members of a
  * group share. Every message and entry therefore names its generation, and the tokens and event positions of a
- * successor follow those of the retired group. A node that retires a group keeps only the first term of the next
- * generation. It derives that term from the old one, so the members agree without communication.
+ * successor follow those of the retired group. The catalog decides the generation of each group.
  */
 public final class Generation {
-    /**
-     * The generation of a group that is added to a running cluster. Earlier versions have recorded no retirement, so a
-     * member that is down may hold a group of that name.
-     */
-    private static final long ADDED = 500_000;
+    /** The generation of a group that is added to a running cluster. The previous release has used the one before. */
+    private static final long ADDED = 500_002;
 
     /** The generation of the first successor. The services ignore lower recovery numbers. */
     private static final long FIRST_SUCCESSOR = 1_000_000;
@@ -44,28 +38,19 @@ public final class Generation {
     }
 
     /** Returns the first term of the generation that follows that of a term. */
-    static long successorTerm(long term) {
+    public static long successorTerm(long term) {
         return Math.max(ApplyContext.recoveryOf(term) + STEP, FIRST_SUCCESSOR) << TERM_BITS;
     }
 
     /**
-     * Returns the first term of a group of which a node has stored nothing. That is 1 while it has no log at all, and
-     * then follows the generation in which the cluster has begun or was recovered.
+     * Returns the first term of a group that is added beside one in the given term. It follows the generation in which
+     * the cluster was recovered, because the lost cluster may have had a group of that name.
      */
-    public static long addedTerm(LogStore log) {
-        List<Long> terms = log.groups().stream()
-                .map(log::restored)
-                .filter(group -> group.terms().lastIndex() > 0)
-                .map(group -> group.hardState().term())
-                .toList();
-        return terms.stream()
-                .filter(term -> ApplyContext.recoveryOf(term) >= FIRST_TIMESTAMP)
-                .min(Long::compare)
-                .map(Generation::successorTerm)
-                .orElse(terms.isEmpty() ? 1 : ADDED << TERM_BITS);
+    public static long addedTerm(long term) {
+        return ApplyContext.recoveryOf(term) >= FIRST_TIMESTAMP ? successorTerm(term) : ADDED << TERM_BITS;
     }
 
-    /** Returns whether a log that ends at an index has had a leader. Each member writes the first entry itself. */
+    /** Returns whether a log that ends at an index has had a leader. Initial members write entry 1 themselves. */
     public static boolean isEstablished(long lastIndex) {
         return lastIndex > 1;
     }
@@ -76,13 +61,8 @@ public final class Generation {
         return term == firstTerm(term) && compare(term, group.terms().last().term()) > 0;
     }
 
-    /** Returns whether nothing is stored of a group but a term in which other members have had it. */
-    public static boolean isHeldElsewhere(Restored group) {
-        return group.terms().lastIndex() == 0 && group.hardState().term() > 1 && !hasEnded(group);
-    }
-
     /** Returns whether nothing is stored of a group but the first term of its successor. */
-    static boolean isRetired(Restored group) {
+    public static boolean isRetired(Restored group) {
         return hasEnded(group) && group.terms().lastIndex() == 0;
     }
 }

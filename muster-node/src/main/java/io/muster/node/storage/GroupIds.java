@@ -6,6 +6,7 @@ import io.muster.MusterNode;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
+import io.muster.wire.NodeKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,11 +24,14 @@ import java.util.zip.CRC32C;
  * groups are above {@value #RESERVED}. The catalog assigns negative ids to groups created at run time.
  */
 public final class GroupIds {
-    /** Name of the group that replicates the list of groups created at run time. */
+    /** The name of the catalog, the group that records the members and the groups of the cluster. */
     public static final String CATALOG_NAME = "muster-groups";
 
+    /** The id of the catalog. */
+    public static final int CATALOG = 2;
+
     private static final int DEFAULT = 1;
-    private static final int CATALOG = 2;
+
     private static final int RESERVED = 1024;
 
     private GroupIds() {}
@@ -61,6 +65,11 @@ public final class GroupIds {
         return RESERVED + (int) (crc.getValue() % (Integer.MAX_VALUE - RESERVED)) + 1;
     }
 
+    /** Returns a hash of some names that is never 0, and does not depend on their order. */
+    public static long hash(Collection<String> names) {
+        return names.stream().mapToLong(NodeKey::of).sum() | 1;
+    }
+
     /**
      * Returns whether a group name denotes a shard, one of the built-in groups across which the entity and workflow
      * services spread their data.
@@ -77,8 +86,8 @@ public final class GroupIds {
     /**
      * Returns the ids of the shards that are replicated on selected nodes only.
      *
-     * @throws DeploymentRejectedException if all groups are such shards; at least one group must run on every node, to
-     *     record the cluster's membership
+     * @throws DeploymentRejectedException if all groups but the catalog are such shards; the planner of the
+     *     placement runs on the leader of another group
      */
     public static Set<Integer> placed(Map<String, Integer> ids, MusterConfig config) {
         Set<Integer> placed = new TreeSet<>(ids.values());
@@ -87,7 +96,7 @@ public final class GroupIds {
                 placed.remove(id);
             }
         });
-        if (placed.size() == ids.size()) {
+        if (placed.size() == ids.size() - 1 && !placed.isEmpty()) {
             throw new DeploymentRejectedException(List.of(NodeCodes.PLACEMENT_MISMATCH
                     + " muster.placement.enabled: this node has only shards, and placement needs a group"
                     + " that is on every node: add one, with CommandHandler.NONE if it has no state"));

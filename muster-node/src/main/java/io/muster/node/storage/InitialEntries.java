@@ -3,31 +3,32 @@ package io.muster.node.storage;
 import io.muster.log.LogStore;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
 import io.muster.raft.HardState;
 import io.muster.raft.Membership;
 import io.muster.raft.Restored;
 import io.muster.raft.SnapshotMark;
 import io.muster.raft.Write;
 import io.muster.snapshot.SnapshotStore;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the first configuration entry of static groups that are new to this node.
+ * Writes the first entries of a new cluster, and reads the stored configurations.
  *
- * <p>All initial members write the same entry without communication.
- *
- * @param groups ids of the groups of the application
+ * @param groups ids of the static groups
  * @param placed the ids of the groups that are replicated on selected nodes only, whose members therefore differ from
  *     the cluster's
  */
-record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer> groups, Set<Integer> placed) {
+public record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer> groups, Set<Integer> placed) {
     InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer> groups) {
         this(log, snapshots, groups, Set.of());
     }
@@ -67,49 +68,63 @@ record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<Integer>
     }
 
     /**
-     * Creates and syncs the Raft log of each group that is new to this node, or returns under a retired name.
-     *
-     * <p>The first entry lists the group's voters. They are copied from an existing group if possible, and otherwise
-     * from {@code initialVoters}. Without either, the log stays empty until the leader sends that entry.
-     *
-     * @param initialVoters null if this node is not an initial voter
-     * @param arrives true if this node is still joining the cluster; the voters of existing groups may then be outdated
-     *     and are not copied
-     * @param self the key of this node. The first entry lists no learner, so a learner must ask to join the group
+     * Fills an empty log. All initial voters write the same entries without communication. Any other node only shows by
+     * a record that it uses this log.
      */
-    void write(@Nullable InitialVoters initialVoters, boolean arrives, long self) {
-        Membership known = arrives ? null : present();
-        Membership.Member own = known == null ? null : known.member(self);
-        boolean learns = own != null && own.standing() == Membership.Standing.LEARNER;
-        InitialVoters voters = known == null ? initialVoters : learns ? null : InitialVoters.of(known);
-        List<Write> batch = new ArrayList<>();
-        Set<Integer> here = log.groups();
-        long added = Generation.addedTerm(log);
-        for (int group : groups) {
-            Restored found = log.restored(group);
-            if (here.contains(group) && !Generation.isRetired(found)) {
-                continue;
-            }
-            if (voters == null) {
-                batch.add(new Write.SaveHardState(group, 1, found.hardState()));
-            } else {
-                batch.add(new Write.Append(group, 1, List.of(voters.first())));
-                long term = here.contains(group) ? found.hardState().term() : added;
-                batch.add(new Write.SaveHardState(group, 2, new HardState(term, 0, 1)));
-            }
+    void write(NodeStorage.Origin origin) {
+        InitialVoters voters = origin.initialVoters();
+        if (voters != null) {
+            log.write(groups.stream()
+                    .filter(origin.founded()::test)
+                    .flatMap(group -> firstWrites(group, voters.first()).stream())
+                    .toList());
+        } else if (log.groups().isEmpty()) {
+            log.write(List.of(new Write.SaveHardState(GroupIds.CATALOG, 1, HardState.INITIAL)));
         }
-        log.write(batch);
         log.force();
     }
 
-    private @Nullable Membership present() {
-        for (int group : common().toList()) {
-            Membership members = newest(restored(group));
-            if (members != null) {
-                return members;
-            }
+    /**
+     * Gives a catalog to data without one if this build runs none of its groups, so that no group could agree on it.
+     * Returns false if the cluster has other members than {@code self}, which would have to agree.
+     */
+    boolean foundCatalogIfNoGroupRuns(long self) {
+        Restored catalog = log.restored(GroupIds.CATALOG);
+        List<Integer> led = log.groups().stream()
+                .filter(id -> id > 0
+                        && Generation.isEstablished(log.restored(id).terms().lastIndex()))
+                .toList();
+        if (catalog.terms().lastIndex() > 0 || led.isEmpty() || common().anyMatch(led::contains)) {
+            return true;
         }
-        return null;
+        Restored unused = restored(led.getFirst());
+        Membership members = Objects.requireNonNull(newest(unused));
+        if (members.members().size() > 1 || !members.electorate().isOnly(self)) {
+            return false;
+        }
+        long term = Math.max(
+                Generation.addedTerm(unused.hardState().term()),
+                catalog.hardState().term());
+        log.write(firstWrites(GroupIds.CATALOG, new Entry(1, term, EntryKind.CONFIG, members.encode())));
+        log.force();
+        return true;
+    }
+
+    /** Returns the writes that store the first entry of a group, which is committed from the start. */
+    public static List<Write> firstWrites(int group, Entry first) {
+        return List.of(
+                new Write.Append(group, 1, List.of(first)),
+                new Write.SaveHardState(group, 2, new HardState(first.term(), 0, 1)));
+    }
+
+    /** Returns the ids of the nodes other than {@code self} that the newest configurations list. */
+    SortedSet<String> otherMembers(String self) {
+        return groups.stream()
+                .flatMap(group -> Stream.ofNullable(newest(restored(group))))
+                .flatMap(members -> members.members().stream())
+                .map(member -> MemberInfo.of(member).id())
+                .filter(id -> !id.equals(self))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private Restored restored(int group) {

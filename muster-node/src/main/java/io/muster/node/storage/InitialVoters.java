@@ -74,17 +74,6 @@ public record InitialVoters(Map<Long, String> ids) {
         return !config.peers().discovered() && config.peers().list().stream().allMatch(peer -> peer.id() != null);
     }
 
-    /** Returns the current voters of an existing group. */
-    static InitialVoters of(Membership group) {
-        Map<Long, String> ids = new TreeMap<>();
-        for (Membership.Member member : group.members()) {
-            if (member.standing() == Membership.Standing.VOTER) {
-                ids.put(member.key(), MemberInfo.of(member).id());
-            }
-        }
-        return new InitialVoters(ids);
-    }
-
     /** Returns the configuration that consists of these voters. */
     public Membership membership() {
         List<Membership.Member> members = new ArrayList<>();

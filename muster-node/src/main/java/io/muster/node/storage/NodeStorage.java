@@ -9,6 +9,7 @@ import io.muster.Preset;
 import io.muster.StorageException;
 import io.muster.codes.ConfigCodes;
 import io.muster.codes.NodeCodes;
+import io.muster.config.PeerList;
 import io.muster.config.StorageKeys;
 import io.muster.log.FileDevice;
 import io.muster.log.IdentityFile;
@@ -47,6 +48,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -129,11 +131,7 @@ public record NodeStorage(
             LogStore log = environment.log(new MemoryLog());
             LogDevice files = new MemoryDevice();
             SnapshotStore snapshots = SnapshotStore.open(files, new UUID(0, 0), SnapshotStore.CHUNK_BYTES_MAX);
-            new InitialEntries(log, snapshots, groups)
-                    .write(
-                            origin.initialVoters(),
-                            false,
-                            NodeKey.of(config.node().id()));
+            new InitialEntries(log, snapshots, groups).write(origin);
             warnIfAlone(config, origin.initialVoters());
             return new NodeStorage(
                     () -> {},
@@ -169,14 +167,23 @@ public record NodeStorage(
      * is null if the node joins an existing cluster.
      *
      * @param established the terms of the groups that have had a leader on a peer, by id, as far as they are known
+     * @param founded tells by its id whether a group begins with the cluster
      */
-    public record Origin(@Nullable InitialVoters initialVoters, ClusterId cluster, Map<Integer, Long> established) {
+    public record Origin(
+            @Nullable InitialVoters initialVoters,
+            ClusterId cluster,
+            Map<Integer, Long> established,
+            IntPredicate founded) {
         public Origin(@Nullable InitialVoters initialVoters, ClusterId cluster) {
-            this(initialVoters, cluster, Map.of());
+            this(initialVoters, cluster, Map.of(), _ -> true);
         }
 
         public Origin beside(Map<Integer, Long> ofPeers) {
-            return new Origin(initialVoters, cluster, ofPeers);
+            return new Origin(initialVoters, cluster, ofPeers, founded);
+        }
+
+        public Origin founding(IntPredicate groups) {
+            return new Origin(initialVoters, cluster, established, groups);
         }
 
         public static Origin bootstrapping(InitialVoters initialVoters, String clusterName) {
@@ -221,7 +228,10 @@ public record NodeStorage(
         TreeSet<Integer> all = new TreeSet<>(groups);
         all.addAll(log.groups());
         all.addAll(snapshots.groups());
-        retired.forEach(name -> all.removeIf(id -> OrphanedGroups.goesWith(GroupIds.idOf(name), id)));
+        retired.stream()
+                .map(GroupIds::idOf)
+                .filter(id -> id != GroupIds.CATALOG)
+                .forEach(all::remove);
         all.forEach(this::restored);
     }
 
@@ -245,6 +255,17 @@ public record NodeStorage(
                             ? "a witness would throw away the state that this directory holds"
                             : "this directory was kept by a witness, which has no state")
                     + ". Start with an empty one, and the leader readmits this node");
+        }
+    }
+
+    /** A node that asks no peer would form a second cluster if it ever started without its data. */
+    private static void requirePeers(MusterConfig config, InitialEntries stored) {
+        Set<String> others =
+                PeerList.hasOnlySelf(config) ? stored.otherMembers(config.node().id()) : Set.of();
+        if (!others.isEmpty()) {
+            throw new DeploymentRejectedException(List.of(NodeCodes.PEER_LIST_DIFFERS
+                    + " muster.peers: this node lists no other, but its cluster also has the members " + others
+                    + ". Without its data, it would form a second cluster. List all members"));
         }
     }
 
@@ -275,10 +296,6 @@ public record NodeStorage(
             NodeMetadata metadata = reconcile(directory.metadata.metadata(), empty, first, id);
             ReplicaFloors.recover(device, log, empty)
                     .check(log, groups, placed, directory.metadata.metadata(), metadata);
-            if (metadata.fullyJoined() && !directory.metadata.metadata().fullyJoined()) {
-                // The fullyJoined flag must be durable before a group's first entry depends on it.
-                directory.metadata.write(metadata);
-            }
             if (empty && !metadata.joins()) {
                 requireCluster(inForce, computed);
             }
@@ -287,8 +304,16 @@ public record NodeStorage(
             if (!empty && metadata.starts() > 0) {
                 requireRole(metadata, witness);
             }
-            first.write(metadata.joins() ? null : origin.initialVoters(), metadata.isJoining(), owner.nodeKey());
-            warnIfAlone(directory.opener.config(), empty && !metadata.joins() ? origin.initialVoters() : null);
+            if (empty) {
+                first.write(metadata.joins() ? Origin.joining(inForce) : origin);
+                warnIfAlone(directory.opener.config(), metadata.joins() ? null : origin.initialVoters());
+            }
+            requirePeers(directory.opener.config(), first);
+            if (!first.foundCatalogIfNoGroupRuns(owner.nodeKey())) {
+                throw rejected(
+                        "muster.data.dir: this build has none of the groups in this data, which an earlier version of Muster"
+                                + " has written. Keep one of them until all nodes run this version, and remove it in the next deployment");
+            }
             // A directory without a log gets a new id, because it lacks what its peers have recorded.
             NodeMetadata next = next(metadata, empty, directory.opener.random());
             directory.metadata.write(next.ofWitness(witness));
@@ -344,8 +369,10 @@ public record NodeStorage(
                     .map(data -> NodeMetadata.fresh(data, false).withTraits(found.traits()))
                     .orElse(found);
         }
-        return metadata.isJoining() && first.confirmsDirectory(self, metadata.directoryId())
-                ? metadata.afterJoining()
+        // A version without the catalog has not recorded the first readiness.
+        boolean earlier = !first.log().groups().contains(GroupIds.CATALOG);
+        return metadata.isJoining() && earlier && first.confirmsDirectory(self, metadata.directoryId())
+                ? metadata.afterReadiness()
                 : metadata;
     }
 
@@ -467,7 +494,8 @@ public record NodeStorage(
                     StorageException.Reason.CORRUPT,
                     Outcome.DEFINITE,
                     "the log of group " + group + " begins after entry " + base.index() + "; " + damage.getMessage()
-                            + ". DataDirectory.at(..).repair() lets the node get its data from the others",
+                            + ". If a majority of the voters is intact, DataDirectory.at(..).repair() lets the node"
+                            + " get its data from them. Otherwise restore a backup",
                     null);
         }
         return found.with(newest);

@@ -166,7 +166,7 @@ public final class ReplicaFloors {
     }
 
     /** Removes the restriction of a group that has ended. Its successor has other log indexes. */
-    void forget(int group) {
+    public void forget(int group) {
         if (rows.containsKey(group)) {
             Map<Integer, Row> next = new TreeMap<>(rows);
             next.remove(group);

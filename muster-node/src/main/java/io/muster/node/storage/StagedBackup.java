@@ -295,7 +295,7 @@ public final class StagedBackup {
      * restore.
      */
     private static void warnOfUnused(Backup backup, Collection<Integer> groups) {
-        boolean creates = groups.contains(GroupIds.idOf(GroupIds.CATALOG_NAME));
+        boolean creates = groups.contains(GroupIds.CATALOG);
         List<String> unused = backup.groups().stream()
                 .filter(part -> !groups.contains(part.id()) && !(creates && part.id() < 0))
                 .map(Backup.Part::name)

@@ -22,6 +22,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Sets aside the stored groups that the other members have retired and begun again, before a node starts.
@@ -62,20 +63,34 @@ public record SupersededLogs(LogOpener opener, LogOwner owner, LogStore log, Sna
     }
 
     private void clear(int group, Restored found) {
-        List<Integer> ended = OrphanedGroups.endingWith(group, log, snapshots);
+        List<Integer> ended = endingWith(group);
         if (Generation.isEstablished(found.terms().lastIndex())) {
             String directory = copy(ended);
             LOG.log(
                     Level.WARNING,
                     NodeCodes.GROUP_SUPERSEDED + " the other members have retired group " + group
-                            + " and begun it again. This node takes their state, and has moved its own to "
+                            + ". This node has moved its state to "
                             + opener.directory().resolve(directory) + ". Delete that directory unless you need it");
-        } else if (found.terms().lastIndex() > 0 || snapshots.marks(group).isEmpty()) {
-            // Otherwise a crash has left the snapshots of the former group.
-            return;
         }
         ReplicaFloors.read(opener.device()).forget(group);
-        OrphanedGroups.replace(group, found.hardState().term(), log, snapshots);
+        // A crash may have left the snapshots of a log that is deleted.
+        if (found.terms().lastIndex() > 0 || !snapshots.marks(group).isEmpty()) {
+            ended.forEach(log::forget);
+            log.write(List.of(new Write.SaveHardState(
+                    group, 0, new HardState(found.hardState().term(), 0, 0))));
+            log.force();
+            // The snapshots go last, because a compacted log depends on them.
+            ended.forEach(snapshots::forget);
+        }
+    }
+
+    /** Returns the ids of the stored groups that end with a group. The catalog takes the created groups with it. */
+    private List<Integer> endingWith(int group) {
+        return Stream.concat(log.groups().stream(), snapshots.groups().stream())
+                .distinct()
+                .filter(id -> id == group || (id < 0 && group == GroupIds.CATALOG))
+                .sorted()
+                .toList();
     }
 
     private String copy(List<Integer> groups) {

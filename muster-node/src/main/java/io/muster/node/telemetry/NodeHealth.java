@@ -101,6 +101,11 @@ public final class NodeHealth {
         lowDisk = what;
     }
 
+    /** Returns whether the free disk space is below the watermark, or too small for the log. */
+    public boolean isDiskLow() {
+        return lowDisk != null || missing != null;
+    }
+
     /** Sets the warning about damage in a part of the log that the running node does not need. */
     public void damaged(String what) {
         damage = what;

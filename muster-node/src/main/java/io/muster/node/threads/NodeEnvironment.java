@@ -144,6 +144,11 @@ public interface NodeEnvironment {
         return false;
     }
 
+    /** Returns whether the initial voters need not ask each other, because a simulation creates them together. */
+    default boolean startsNodesTogether() {
+        return false;
+    }
+
     /**
      * Runs a file operation on another thread. Unlike {@link #run}, it cannot be delayed by busy application threads.
      */

@@ -108,7 +108,15 @@ public final class TurnAgent {
             host.sleep(election);
         }
         long ticket = 2 * group.state().applied() + (leads() ? 2 : 1);
+        long committed = group.status().commit();
         while (turn.isRequested() && isRunning(deadline)) {
+            if (isNeededByFollower(committed)) {
+                peers.withdraw();
+                committed = group.status().commit();
+                deadline = host.nanoTime() + SnapshotTurn.WAIT_MAX.toNanos();
+                host.sleep(POLL);
+                continue;
+            }
             List<Peer> waiting = peers.announce(ticket);
             if (waiting.stream().noneMatch(peer -> precedes(peer, ticket)) && !areBehind(waiting, due)) {
                 // Claims the turn and checks again, because a peer may have drawn a lower ticket since it answered. If
@@ -122,6 +130,18 @@ public final class TurnAgent {
             host.sleep(POLL);
         }
         return peers.announce(TurnPeers.TAKING);
+    }
+
+    /**
+     * Returns whether this node leads a follower that catches up from a snapshot, and has not reached an index. A turn
+     * moves the leadership, and no other replica keeps the entries after that snapshot. A full disk, a stop, and a
+     * caller who waits for this snapshot come first.
+     */
+    private boolean isNeededByFollower(long index) {
+        return !turn.isDemanded()
+                && !health.isDiskLow()
+                && !health.isStopping()
+                && group.status().peers().stream().anyMatch(peer -> peer.restoring() && peer.match() < index);
     }
 
     private boolean areBehind(List<Peer> others, long due) {

@@ -438,6 +438,15 @@ public final class WriteRouter {
         }
     }
 
+    /** Fails the pending writes that are in no log, with the exception that {@code refusal} creates. */
+    public void refuseAll(Function<@Nullable CommandId, MusterException> refusal, long now) {
+        for (WriteCall call : List.copyOf(outstanding)) {
+            if (!call.settled() && call.kind == EntryKind.COMMAND && !call.attempted) {
+                fail(call, refusal.apply(call.id), now);
+            }
+        }
+    }
+
     /**
      * Resends the request that opens this node's deduplication session, if the leader has not replied within an
      * election timeout. A reply can be dropped even though the connection stays open. The request has no deadline and

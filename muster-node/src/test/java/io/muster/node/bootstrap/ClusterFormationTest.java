@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ClusterStatus.Phase;
+import io.muster.DeploymentRejectedException;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.NotReadyException;
@@ -104,6 +105,10 @@ class ClusterFormationTest extends WithCluster {
         cluster.converge();
         cluster.stop(0);
         cluster.with("muster.peers", "");
+        String refusal = assertThrows(DeploymentRejectedException.class, () -> cluster.start(0))
+                .getMessage();
+        assertTrue(refusal.contains("also has the members [n2, n3]"), refusal);
+        cluster.with("muster.peers", "n1=" + cluster.address(0) + ",n2=" + cluster.address(1));
         Cluster.Member edited = cluster.start(0);
         assertEquals(3, edited.status().members().size());
         assertEquals(2, edited.write("y"), "the log says where the others are");

@@ -12,6 +12,7 @@ import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.Directories;
 import io.muster.node.fixture.WithCluster;
+import io.muster.status.ProbeRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,7 @@ class GrowthTest extends WithCluster {
         Cluster.Member third = cluster.start(2);
 
         awaitSilence(third, "n1=" + cluster.address(0) + "]");
+        assertTrue(String.valueOf(ProbeRules.notStarted(third.status())).contains("n1="));
         NotReadyException refused = assertThrows(
                 NotReadyException.class, () -> third.node().group(Cluster.GROUP).call(new byte[1], SHORT));
         assertTrue(refused.getMessage().contains("n1="), refused::getMessage);

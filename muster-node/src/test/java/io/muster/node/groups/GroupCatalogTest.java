@@ -43,7 +43,7 @@ class GroupCatalogTest {
     }
 
     private Answer order(Order order) {
-        return catalog.apply(order);
+        return catalog.apply(order, 2);
     }
 
     private int listed() {
@@ -199,9 +199,10 @@ class GroupCatalogTest {
         TypedStateMachine.of(other).load(new ByteArrayInputStream(saved.toByteArray()));
         assertNotEquals(before, other.version());
         assertEquals(Set.of(NAME), other.groups().keySet());
-        other.apply(new Left(NAME, id, 2, 1, 1, members.encode().toArray()));
+        other.apply(new Left(NAME, id, 2, 1, 1, members.encode().toArray()), 2);
         assertEquals(Set.of(), other.groups().keySet());
-        assertNotEquals(id, other.apply(new Create(NAME, "a", 2, 1, Map.of())).id());
+        assertNotEquals(
+                id, other.apply(new Create(NAME, "a", 2, 1, Map.of()), 2).id());
     }
 
     /** Otherwise a node that joined later would not know that it is an initial member of the group. */

@@ -95,23 +95,25 @@ class AdminRequestTest {
                 open(WITH_LEARNER, MemberChange.promote("n4"), MemberChange.remove("n1"), MemberChange.demote("n2")));
     }
 
-    private static List<MemberChange> towards(Membership group, Membership model) {
-        return AdminRequest.towards(group, model).changes();
-    }
-
     @Test
-    void requestBuiltFromATargetMembershipContainsOnlyTheMissingChanges() {
-        assertEquals(List.of(), towards(WITH_LEARNER, WITH_LEARNER));
-        assertEquals(List.of(MemberChange.add("n4", "h4:4")), towards(THREE, WITH_LEARNER));
-        assertEquals(List.of(MemberChange.remove("n4")), towards(WITH_LEARNER, THREE));
+    void aGroupThatFollowsTheCatalogPromotesBeforeItRemoves() {
+        MemberInfo voter = new MemberInfo("n4", "h4:4", 0, false, false);
+        Change joins = change("n4", Standing.LEARNER, voter.withPromotion(true));
         Membership four =
-                WITH_LEARNER.with(List.of(change("n4", Standing.VOTER, new MemberInfo("n4", "h4:4", 0, false, false))));
-        assertEquals(List.of(), towards(WITH_LEARNER, four.settled()), "it will vote as soon as it can");
-        Membership observed = WITH_LEARNER.with(
-                List.of(change("n4", Standing.LEARNER, new MemberInfo("n4", "h4:4", 0, false, false))));
-        assertEquals(List.of(MemberChange.demote("n4")), towards(four.settled(), observed));
-        assertEquals(List.of(MemberChange.promote("n4")), towards(observed, four.settled()));
-        assertEquals(List.of(MemberChange.addLearner("n4", "h4:4")), towards(THREE, observed));
+                WITH_LEARNER.with(List.of(change("n4", Standing.VOTER, voter))).settled();
+        Change leaves = new Change(NodeKey.of("n1"), Standing.GONE, null);
+        Membership replaced = four.with(List.of(leaves)).settled();
+        assertEquals(List.of(), MemberAlignment.towards(WITH_LEARNER, WITH_LEARNER, _ -> true));
+        assertEquals(List.of(joins), MemberAlignment.towards(THREE, replaced, _ -> true));
+        assertEquals(List.of(), MemberAlignment.towards(WITH_LEARNER, replaced, _ -> true));
+        assertEquals(List.of(leaves), MemberAlignment.towards(WITH_LEARNER, replaced, _ -> false));
+        assertEquals(List.of(leaves), MemberAlignment.towards(four, replaced, _ -> true));
+
+        Change observes = change("n4", Standing.LEARNER, voter);
+        Membership observed = WITH_LEARNER.with(List.of(observes));
+        assertEquals(List.of(observes), MemberAlignment.towards(four, observed, _ -> true));
+        assertEquals(List.of(joins), MemberAlignment.towards(observed, four, _ -> true));
+        assertEquals(List.of(observes), MemberAlignment.towards(THREE, observed, _ -> true));
     }
 
     @Test

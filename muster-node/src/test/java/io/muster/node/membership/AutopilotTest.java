@@ -33,7 +33,7 @@ class AutopilotTest extends AdmissionFixture {
     private Membership.Member after(Standing standing, MemberInfo logged, long nanos, long silence) {
         Membership members =
                 THREE.with(List.of(new Change(N2, standing, logged.encode()))).settled();
-        List<Status.PeerStatus> peers = List.of(new Status.PeerStatus(N2, 3, 4, 0, 0));
+        List<Status.PeerStatus> peers = List.of(new Status.PeerStatus(N2, 3, 4, 0, 0, false));
         Status seen =
                 new Status(Role.LEADER, 1, N1, 3, 3, 3, 3, 3, 0, members, 3, members, 0, 0, Status.Backlog.NONE, peers);
         PlainPorts plain = new PlainPorts(true);

@@ -59,8 +59,8 @@ class LeaderPriorityTest {
                 0,
                 Status.Backlog.NONE,
                 List.of(
-                        new Status.PeerStatus(N2, second, second + 1, 0, 0),
-                        new Status.PeerStatus(N3, third, third + 1, 0, 0)));
+                        new Status.PeerStatus(N2, second, second + 1, 0, 0, false),
+                        new Status.PeerStatus(N3, third, third + 1, 0, 0, false)));
     }
 
     /** Returns the first transfer target, and the number of election timeouts until it was chosen. */

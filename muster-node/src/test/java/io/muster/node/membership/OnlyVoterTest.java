@@ -35,16 +35,14 @@ class OnlyVoterTest extends AdmissionFixture {
             assertEquals(1, log.with("there are two clusters now").size(), "the operator is warned");
         }
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1), false);
-        admission.onProbe(n2(5, 3, 100, Admission.VOTER, 0));
-        assertFalse(admission.identity().isQuarantined(), "it is about to join");
         admission.onProbe(member);
-        assertTrue(admission.identity().isQuarantined());
-        assertTrue(String.valueOf(admission.identity().rejectionReason()).contains("empty muster.data.dir"));
-        assertEquals(new Input.Disowned(true), fence(1).takeDisowned());
+        assertFalse(admission.identity().isQuarantined(), "a first start proves nothing either");
 
         standsAloneWithoutAName(NodeMetadata.fresh(7, false).started(1).started(2), false);
         admission.onUnknownPeer(n2(5, 3, 100, Admission.NOTHING, 4, 7));
         assertTrue(admission.identity().isQuarantined(), "it knows these very data, and they have forgotten it");
+        assertTrue(String.valueOf(admission.identity().rejectionReason()).contains("empty muster.data.dir"));
+        assertEquals(new Input.Disowned(true), fence(1).takeDisowned());
     }
 
     private void standsAloneWithoutAName(NodeMetadata own, boolean disowned) {
@@ -68,7 +66,7 @@ class OnlyVoterTest extends AdmissionFixture {
         status = status(naming("n1", 7), 3, 3);
         assertEquals(new Input.Disowned(false), group.takeDisowned());
 
-        standsAloneWithoutAName(NodeMetadata.fresh(7, true).afterJoining(), false);
+        standsAloneWithoutAName(NodeMetadata.fresh(7, true).afterReadiness(), false);
         assertEquals(new Input.Disowned(true), fence(-5).takeDisowned(), "nobody knows when this one began");
     }
 }

@@ -59,8 +59,8 @@ class NodeMetadataFileTest {
                 ClusterTraits.NONE);
         open().write(full);
         assertEquals(full, open().metadata());
-        open().write(full.readmitted(77).afterJoining());
-        assertEquals(full.readmitted(77).afterJoining(), open().metadata());
+        open().write(full.readmitted(77).afterReadiness());
+        assertEquals(full.readmitted(77).afterReadiness(), open().metadata());
         assertTrue(open().isPersistent());
     }
 
@@ -98,7 +98,7 @@ class NodeMetadataFileTest {
             first.write(met);
             disk.forgetOnFailedForce(true);
             disk.failAt(CrashDevice.Op.FORCE);
-            assertThrows(LogFailedException.class, () -> first.write(met.afterJoining()));
+            assertThrows(LogFailedException.class, () -> first.write(met.afterReadiness()));
             disk.failWith((op, name) -> {});
 
             NodeMetadataFile second = NodeMetadataFile.open(disk, FRESH);

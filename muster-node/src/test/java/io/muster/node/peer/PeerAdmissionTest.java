@@ -377,7 +377,7 @@ class PeerAdmissionTest extends AdmissionFixture {
         List<Status> both = List.of(status(without, 1, 1), status(THREE, 1, 1));
         LoggedMembership logs = new LoggedMembership(() -> both, () -> both, () -> both);
         assertTrue(logs.hasLeft(N2, N1, NodeMetadata.fresh(5, true)));
-        assertFalse(logs.hasLeft(N2, N1, NodeMetadata.fresh(5, true).afterJoining()));
+        assertFalse(logs.hasLeft(N2, N1, NodeMetadata.fresh(5, true).afterReadiness()));
     }
 
     /** A backup may be older than all members that are left. */

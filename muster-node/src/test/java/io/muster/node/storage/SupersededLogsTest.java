@@ -2,11 +2,9 @@ package io.muster.node.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Consistency;
 import io.muster.DataDirectory;
-import io.muster.Group;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.WriteOptions;
@@ -14,10 +12,8 @@ import io.muster.log.FileDevice;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.Journal;
-import io.muster.node.fixture.LogLines;
 import io.muster.node.threads.NodeEnvironment;
 import io.muster.spi.CommandHandler;
-import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import io.muster.wire.ClusterId;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -61,6 +55,14 @@ class SupersededLogsTest {
         for (int member : members) {
             start(member, data(member), withGroup);
         }
+    }
+
+    /** A deployment without the group has retired it once its nodes are ready. */
+    private void retire(int... members) {
+        deploy(false, members);
+        nodes.values()
+                .forEach(node ->
+                        Await.until("it is ready", () -> node.glance("other").ready()));
     }
 
     private Path data(int member) {
@@ -136,7 +138,7 @@ class SupersededLogsTest {
         List<String> old = write(0, "old", 70);
         assertEquals(old, read(2));
         Await.until("it has a history", () -> hasHistory(2));
-        deploy(false, 0, 1);
+        retire(0, 1);
         deploy(true, 0, 1);
         List<String> fresh = write(0, "new", 3);
         assertEquals(fresh, read(1));
@@ -156,23 +158,7 @@ class SupersededLogsTest {
         assertEquals(old, read(2));
     }
 
-    /** Deletes a group as the previous release retires it, and returns the term that the next start gives it. */
-    private long retireWithoutRecord(int member) {
-        return inStorage(member, storage -> {
-            storage.log().forget(GroupIds.idOf(GROUP));
-            storage.log().force();
-            storage.snapshots().forget(GroupIds.idOf(GROUP));
-            return Generation.addedTerm(storage.log());
-        });
-    }
-
     private long storedTerm(int member) {
-        return inStorage(
-                member,
-                storage -> storage.restored(GroupIds.idOf(GROUP)).hardState().term());
-    }
-
-    private long inStorage(int member, ToLongFunction<NodeStorage> action) {
         NodeStorage storage = NodeStorage.open(
                 config(member, data(member), false),
                 NodeStorage.Origin.joining(ClusterId.UNKNOWN),
@@ -181,28 +167,10 @@ class SupersededLogsTest {
                 NodeEnvironment.REAL,
                 Storage.STANDARD);
         try {
-            return action.applyAsLong(storage);
+            return storage.restored(GroupIds.idOf(GROUP)).hardState().term();
         } finally {
             storage.close();
         }
-    }
-
-    @Test
-    void aMemberThatMissedARetirementWithoutARecordJoinsTheNewGroup() {
-        deploy(true, 0, 1, 2);
-        assertEquals(write(0, "old", 70), read(2));
-        for (MusterNode node : nodes.values()) {
-            Await.until("it has run", () -> node.glance("other").appliedIndex() > 1);
-        }
-        stopAll();
-        assertEquals(retireWithoutRecord(0), retireWithoutRecord(1));
-        deploy(true, 0, 1);
-        List<String> fresh = write(0, "new", 3);
-        assertEquals(fresh, read(1));
-
-        start(2, data(2), true);
-        assertEquals(fresh, read(2));
-        assertTrue(Files.exists(data(2).resolve("superseded-1")));
     }
 
     @Test
@@ -213,64 +181,22 @@ class SupersededLogsTest {
         stopAll();
         DataDirectory.at(data(0)).unsafeNewCluster("n0 goes on alone");
         long successor = Generation.successorTerm(storedTerm(0));
-        assertEquals(successor, retireWithoutRecord(0));
-
-        deploy(false, 0);
+        retire(0);
         stopAll();
         assertEquals(successor, storedTerm(0));
     }
 
     @Test
-    void theGroupsOfASupersededCatalogGoWithIt() {
-        try (Cluster cluster = Cluster.of(directory, 3)) {
-            Map<String, Supplier<CommandHandler>> kinds = Map.of("journal", Journal::new);
-            cluster.kinds = kinds;
-            cluster.startFirst(3);
-            create(cluster.get(0), "old", 30);
-            Await.until(
-                    "n3 has it",
-                    () -> cluster.get(2).node().groups().contains("created")
-                            && cluster.get(2).node().glance("created").appliedIndex() > 30);
-            IntStream.range(0, 3).forEach(cluster::stop);
-            cluster.kinds = Map.of();
-            cluster.with("muster.groups.retired", GroupIds.CATALOG_NAME).startFirst(2);
-            IntStream.range(0, 2).forEach(cluster::stop);
-            cluster.kinds = kinds;
-            cluster.with("muster.groups.retired", "").startFirst(2);
-            create(cluster.get(0), "new", 1);
-
-            Cluster.Member stale = cluster.start(2);
-            Await.until("it halts", () -> stale.reason().contains("MUSTER-0210"));
-            cluster.stop(2);
-            RunningNode node = cluster.start(2).node();
-            Await.until("it runs the group", () -> node.groups().contains("created"));
-            byte[] count = node.group("created")
-                    .call(new byte[1], WriteOptions.of(Cluster.TIMEOUT))
-                    .bytes();
-            assertEquals("2", new String(count, StandardCharsets.UTF_8));
-        }
-    }
-
-    private static void create(Cluster.Member member, String line, int times) {
-        Await.until("it is ready", () -> member.status().ready());
-        Group group = member.node().administration().createGroup("created", "journal", Cluster.TIMEOUT);
-        for (int i = 0; i < times; i++) {
-            group.call(line.getBytes(StandardCharsets.UTF_8), WriteOptions.of(Cluster.TIMEOUT));
-        }
-    }
-
-    @Test
-    void aGroupThatOneOfTwoVotersHasRetiredWaitsUntilBothHave() {
+    void aGroupThatOneOfTwoVotersListsAsRetiredKeepsItsState() {
         voters = 2;
         deploy(true, 0, 1);
-        write(0, "old", 3);
-        deploy(false, 0);
-        try (LogLines lines = new LogLines()) {
-            deploy(true, 0, 1);
-            Await.until("a warning", () -> !lines.with("MUSTER-0210").isEmpty());
-            assertFalse(nodes.get(0).glance(GROUP).ready());
-        }
-        deploy(false, 0, 1);
+        List<String> old = write(0, "old", 3);
+        deploy(true, 1);
+        start(0, data(0), false);
+        Await.until("it is ready", () -> nodes.get(0).glance("other").ready());
+        deploy(true, 0, 1);
+        assertEquals(old, read(0));
+        retire(0, 1);
         deploy(true, 0, 1);
         assertEquals(write(0, "new", 1), read(1));
     }
@@ -278,8 +204,8 @@ class SupersededLogsTest {
     @Test
     void aForcedRecoveryLeavesARetiredGroupRetired() {
         deploy(true, 0, 1, 2);
-        write(0, "old", 3);
-        deploy(false, 0);
+        assertEquals(write(0, "old", 3), read(0));
+        retire(0, 1);
         stopAll();
         assertEquals(
                 1,

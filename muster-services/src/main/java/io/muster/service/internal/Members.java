@@ -2,6 +2,8 @@ package io.muster.service.internal;
 
 import io.muster.Member;
 import io.muster.MusterNode;
+import io.muster.internal.NodeInternals;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -10,14 +12,24 @@ import java.util.TreeSet;
 public final class Members {
     private Members() {}
 
-    /** Returns the members of the node's first group, to which every member of the cluster belongs. */
-    public static List<Member> ofFirstGroup(MusterNode node) {
-        return node.glance(node.groups().getFirst()).members();
+    /** Returns the name of the group whose members are those of the cluster. */
+    public static String clusterGroup(MusterNode node) {
+        String primary = NodeInternals.of(node).clusterGroup();
+        return primary != null
+                ? primary
+                : node.groups().stream()
+                        .min(Comparator.comparing(name -> name.startsWith("muster-shard-")))
+                        .orElseThrow();
+    }
+
+    /** Returns the members of the cluster. */
+    public static List<Member> ofCluster(MusterNode node) {
+        return node.glance(clusterGroup(node)).members();
     }
 
     /** Returns the other members that run services. A witness runs none. */
     public static List<String> othersWithServices(MusterNode node) {
-        return ofFirstGroup(node).stream()
+        return ofCluster(node).stream()
                 .filter(member ->
                         member.role() != Member.Role.WITNESS && !member.id().equals(node.id()))
                 .map(Member::id)

@@ -174,7 +174,7 @@ public final class Journal {
      * Called when the simulation wipes or rolls back the data directory of a stopped node.
      */
     public void become(Journal other) {
-        lost = durable;
+        lost = durable.last() == 0 ? lost : durable;
         durable = other.durable.copy();
         durableState = other.durableState;
         issued = other.issued.copy();

@@ -74,8 +74,9 @@ final class LeaseKept extends Checker {
         if (input instanceof Input.Tick tick) {
             Clock clock = clocks.of(node);
             clock.now = tick.now();
-            if (!clock.ticked && clock.term > 0) {
-                // A restarted node may have made a lease promise just before it stopped.
+            if (!clock.ticked && clock.term > 0 && node.status().last() > 0) {
+                // A restarted node may have made a lease promise just before it stopped. An empty replica also starts
+                // again, for the checkers, when it enters the generation of its group.
                 clock.boundUntil = clock.now + timing(node).bindingTicks();
             }
             clock.ticked = true;

@@ -4,10 +4,14 @@ import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.Storage;
+import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimHost;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** Starts a {@link MusterNode} on a simulated machine, without a container. */
 public final class PlainMachine {
@@ -25,10 +29,16 @@ public final class PlainMachine {
             Map<String, String> properties,
             Map<String, CommandHandler> groups) {
         Map<String, String> keys = MachineKeys.of(world, node, properties);
-        if ("client".equals(keys.get("muster.role"))) {
+        if (world.asksPeers() && properties.containsKey("muster.peers")) {
+            keys.put("muster.peers", properties.get("muster.peers"));
+        } else if ("client".equals(keys.get("muster.role"))) {
             // The id must follow from the seed.
             keys.put("muster.node.id", node.name() + "~" + node.incarnation());
-        } else if (node.index() >= initialVoters) {
+        } else if (node.index() >= initialVoters
+                || (initialVoters == 1 && world.nodes().size() > 1)) {
+            if (node.index() < initialVoters && node.incarnation() == 0) {
+                formAlone(node, keys, groups.keySet());
+            }
             keys.put("muster.bootstrap.join", "true");
         } else {
             keys.put("muster.peers", MachineKeys.peers(world.nodes().subList(0, initialVoters)));
@@ -38,5 +48,16 @@ public final class PlainMachine {
                 (read, handlers, schema) -> new WatchedNode(
                         node, SimHost.start(node, read, handlers, schema), Map.of(), new ClusterMonitor()),
                 () -> MusterNode.start(config, groups, 0, Storage.STANDARD));
+    }
+
+    /** A node that lists no other admits none, so the only initial voter restarts at once with the list of all. */
+    private static void formAlone(SimNode node, Map<String, String> keys, Set<String> groups) {
+        Map<String, String> alone = new TreeMap<>(keys);
+        alone.put("muster.peers", "");
+        Map<String, CommandHandler> handlers = new LinkedHashMap<>();
+        groups.forEach(name -> handlers.put(name, CommandHandler.NONE));
+        var _ = SimHost.start(
+                node, MusterConfig.read(alone::get, alone.keySet()).orThrow(), handlers, 0);
+        node.crash(SimDisk.Loss.NONE);
     }
 }

@@ -3,6 +3,7 @@ package io.muster.testing.sim;
 import io.muster.log.LogStats;
 import io.muster.log.LogStore;
 import io.muster.raft.Entry;
+import io.muster.raft.HardState;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Restored;
 import io.muster.raft.Write;
@@ -34,8 +35,17 @@ final class SimLog implements LogStore {
     @Override
     public Restored restored(int group) {
         Restored restored = log.restored(group);
-        if (!seen.contains(group) && node.world().checks(group)) {
+        if (!seen.contains(group)) {
             seen.add(group);
+            boolean empty = restored.terms().lastIndex() == 0;
+            if (node.enterGeneration(
+                            group,
+                            empty
+                                    ? restored.hardState().term()
+                                    : restored.terms().last().term())
+                    && empty) {
+                node.replica(group).beginEmpty(restored.hardState());
+            }
             Ledger found = new Ledger();
             found.startAt(
                     restored.terms().base(),
@@ -55,21 +65,37 @@ final class SimLog implements LogStore {
     @Override
     public void write(List<Write> writes) {
         for (Write write : writes) {
-            if (!node.world().checks(write.group())) {
-                continue;
+            if (!node.replica(write.group()).stepping() && !writes.equals(given)) {
+                followGeneration(write);
             }
             SimReplica replica = node.replica(write.group());
-            if (!replica.stepping() && !writes.equals(given)) {
-                // The bootstrap configuration is written without a replica step.
+            if ((!replica.stepping() || write.sequence() == 0) && !writes.equals(given)) {
+                // The bootstrap configuration and the mark of a superseded log are written without a replica step.
                 replica.journal().issue(write);
             }
             if (write instanceof Write.CompactPrefix) {
                 node.pass(Failpoint.COMPACT_LOG);
             }
-            written.put(write.group(), write.sequence());
+            written.merge(write.group(), write.sequence(), Math::max);
         }
         given = writes;
         log.write(writes);
+    }
+
+    /** Lets the checkers follow a write with which the node, and not its replica, enters a generation. */
+    private void followGeneration(Write write) {
+        if (write instanceof Write.Append append
+                && append.entries().getFirst().index() == 1
+                && append.entries().getFirst().term() > 1) {
+            long term = append.entries().getFirst().term();
+            node.world().begins(write.group(), term);
+            node.enterGeneration(write.group(), term);
+            node.replica(write.group()).beginEmpty(HardState.INITIAL);
+        } else if (write instanceof Write.SaveHardState save
+                && node.replica(write.group()).journal().issued().last() == 0
+                && node.enterGeneration(write.group(), save.state().term())) {
+            node.replica(write.group()).beginEmpty(HardState.INITIAL);
+        }
     }
 
     @Override
@@ -77,7 +103,7 @@ final class SimLog implements LogStore {
         // Record this first, because the node may crash during the operation.
         if (group < 0) {
             node.replica(group).forgotten();
-        } else if (node.world().checks(group)) {
+        } else {
             node.replica(group).dropped();
         }
         log.forget(group);

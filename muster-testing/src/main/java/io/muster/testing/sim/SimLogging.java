@@ -7,10 +7,11 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Redirects the log output of simulated nodes to the trace, where it is ordered with all other events. It is not
- * printed, because a randomized run has thousands of elections. Real nodes in the same process log as usual.
+ * Redirects the log output of simulated nodes to the trace, where it is ordered with all other events. It is printed only with {@code -Dmuster.sim.log=true},
+ * because a randomized run has thousands of elections. Real nodes in the same process log as usual.
  */
 final class SimLogging {
+    private static final boolean PRINTS_ALL = Boolean.getBoolean("muster.sim.log");
     private static final ThreadLocal<@Nullable SimNode> CURRENT_NODE = new ThreadLocal<>();
     private static final ThreadLocal<Boolean> PRINT_NEXT = ThreadLocal.withInitial(() -> false);
     // The loggers whose output is redirected to the simulation trace. This list keeps them from being garbage
@@ -36,6 +37,9 @@ final class SimLogging {
         SimNode speaker = CURRENT_NODE.get();
         if (speaker != null) {
             speaker.note(line.getLevel() + " " + line.getMessage());
+            if (PRINTS_ALL) {
+                System.out.println(speaker.nowMillis() + " ms " + speaker.name() + ": " + line.getMessage());
+            }
         }
         boolean printed = speaker == null || PRINT_NEXT.get();
         PRINT_NEXT.set(false);

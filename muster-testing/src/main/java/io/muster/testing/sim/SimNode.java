@@ -1,11 +1,13 @@
 package io.muster.testing.sim;
 
 import io.muster.MusterException;
+import io.muster.node.storage.GroupIds;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.spi.RunningNode;
 import io.muster.testing.checker.NodeView;
+import io.muster.wire.FormatNumber;
 import io.muster.wire.NodeKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +15,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,7 @@ public final class SimNode {
     private final PlannedCrash plannedCrash;
     private final Slowness slowness;
     private String lastDiskError = "";
+    private int format = FormatNumber.CURRENT;
     private LongSupplier otherHeap = () -> 0;
 
     SimNode(SimWorld world, int index, SimState.Factory states) {
@@ -86,6 +90,15 @@ public final class SimNode {
         return otherHeap.getAsLong();
     }
 
+    /** Makes this machine's later handshakes announce a format number, as another release of Muster would. */
+    public void announceFormat(int number) {
+        format = number;
+    }
+
+    int format() {
+        return format;
+    }
+
     /** Returns whether the node's event loop is running. */
     public boolean running() {
         return run != null && !run.hasTerminated();
@@ -127,6 +140,11 @@ public final class SimNode {
         return replicas.withId(id);
     }
 
+    /** Moves the checkers' view of a replica to the generation of a term. Returns whether that is another. */
+    boolean enterGeneration(int id, long term) {
+        return replicas.enter(id, term);
+    }
+
     /** Returns the disk, which persists across restarts. */
     public SimDisk disk() {
         return disk;
@@ -134,7 +152,10 @@ public final class SimNode {
 
     /** Returns the controls for wiping or rolling back the data directory. */
     public SimData data() {
-        return new SimData(this, replicas.staticReplicas());
+        return new SimData(
+                this,
+                Stream.concat(replicas.staticReplicas().stream(), Stream.of(replica(GroupIds.CATALOG)))
+                        .toList());
     }
 
     /** Returns the controls for disk and state machine latency. */
@@ -470,6 +491,10 @@ public final class SimNode {
 
     void note(Object event) {
         world.trace().note(world.scheduler().now(), index, event);
+    }
+
+    long nowMillis() {
+        return world.scheduler().now() / 1_000;
     }
 
     @Override

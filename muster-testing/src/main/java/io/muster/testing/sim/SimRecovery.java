@@ -45,7 +45,7 @@ public final class SimRecovery {
      */
     public void restore(Path backup) {
         world.nodes().forEach(SimRecovery::lose);
-        world.groups().forEach(SimGroup::rewind);
+        world.rewind();
         keys = Map.of("muster.restore.from", backup.toString());
         forced = false;
     }
@@ -63,7 +63,7 @@ public final class SimRecovery {
         new ForcedRecovery(survivor.disk(), identity, new SimRun(survivor, List.of()))
                 .recover(Storage.STANDARD, Path.of(survivor.name()));
         world.nodes().stream().filter(node -> node.index() != survivor.index()).forEach(SimRecovery::lose);
-        world.groups().forEach(SimGroup::rewind);
+        world.rewind();
         keys = Map.of();
         forced = true;
     }

@@ -3,6 +3,7 @@ package io.muster.testing.sim;
 import io.muster.Consistency;
 import io.muster.raft.Effect;
 import io.muster.raft.Entry;
+import io.muster.raft.HardState;
 import io.muster.raft.Input;
 import io.muster.raft.InvariantViolation;
 import io.muster.raft.Message;
@@ -28,6 +29,7 @@ final class SimReplica extends ReplicaNodeView {
     // Whether the replica has been created since the node last started.
     private boolean stepping;
     private boolean forgotten;
+    private boolean current = true;
     // A copy of the expected log and hard state, taken just before the node deleted this replica's log. A crash can
     // undo a deletion that has not been fsynced. The recovered log is then checked against this copy.
     private @Nullable Journal beforeDrop;
@@ -50,6 +52,21 @@ final class SimReplica extends ReplicaNodeView {
     /** Records that the node is starting and has not created this replica yet. */
     void starting() {
         stepping = false;
+    }
+
+    /** Records whether the node is in this replica's generation of the group. */
+    void isCurrent(boolean now) {
+        current = now;
+    }
+
+    /** Records that the node comes to this generation with an empty log. */
+    void beginEmpty(HardState state) {
+        stepping = false;
+        beforeDrop = null;
+        Journal empty = new Journal(group.committed());
+        empty.issue(new Write.SaveHardState(0, 0, state));
+        empty.forced(0);
+        journal.become(empty);
     }
 
     /**
@@ -239,7 +256,7 @@ final class SimReplica extends ReplicaNodeView {
 
     @Override
     public boolean running() {
-        return node.running();
+        return current && node.running();
     }
 
     @Override

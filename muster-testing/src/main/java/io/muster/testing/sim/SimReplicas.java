@@ -2,13 +2,17 @@ package io.muster.testing.sim;
 
 import io.muster.node.storage.GroupIds;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The replicas of one node, indexed by simulation group number and by production group id. */
 final class SimReplicas {
     private final SimNode node;
     private final List<SimReplica> staticReplicas = new ArrayList<>();
+    // The replicas that are not of the first generation of their group, by id.
+    private final Map<Integer, SimReplica> successors = new TreeMap<>();
     // The production id of each static group.
     private int[] ids = {};
 
@@ -31,7 +35,7 @@ final class SimReplicas {
      * Groups created at run time are not included.
      */
     List<SimReplica> staticReplicas() {
-        return Collections.unmodifiableList(staticReplicas);
+        return Arrays.stream(ids).mapToObj(this::withId).toList();
     }
 
     /**
@@ -39,7 +43,7 @@ final class SimReplicas {
      * These groups are numbered from 0.
      */
     SimReplica get(int group) {
-        return staticReplicas.get(group);
+        return withId(ids[group], staticReplicas.get(group));
     }
 
     /**
@@ -47,11 +51,34 @@ final class SimReplicas {
      * position, because nodes open their groups in different orders and need not host every group.
      */
     SimReplica withId(int id) {
+        return withId(id, ofFirstGeneration(id));
+    }
+
+    private SimReplica withId(int id, SimReplica first) {
+        return successors.isEmpty() ? first : successors.getOrDefault(id, first);
+    }
+
+    private SimReplica ofFirstGeneration(int id) {
         for (int i = 0; i < ids.length; i++) {
             if (ids[i] == id) {
                 return staticReplicas.get(i);
             }
         }
         return node.world().created(id).replica(node.index());
+    }
+
+    /** Makes the replica of a term's generation the one that {@link #withId} returns. Returns whether it is another. */
+    boolean enter(int id, long term) {
+        SimReplica before = withId(id);
+        SimGroup generation = node.world().successor(id, term);
+        if (generation == null) {
+            successors.remove(id);
+        } else {
+            successors.put(id, generation.replica(node.index()));
+        }
+        SimReplica now = withId(id);
+        before.isCurrent(false);
+        now.isCurrent(true);
+        return !now.equals(before);
     }
 }

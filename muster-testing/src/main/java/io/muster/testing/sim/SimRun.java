@@ -150,6 +150,11 @@ final class SimRun implements NodeEnvironment, StepObserver {
     }
 
     @Override
+    public boolean startsNodesTogether() {
+        return !node.world().asksPeers();
+    }
+
+    @Override
     public long nanoTime() {
         return node.clock().nanoTime();
     }
@@ -267,44 +272,40 @@ final class SimRun implements NodeEnvironment, StepObserver {
 
     @Override
     public void created(ReplicaConfig config, Status status) {
-        if (node.world().checks(config.group())) {
-            node.replica(config.group()).created(config, status);
-        }
+        node.replica(config.group()).created(config, status);
     }
 
     @Override
     public void stepping(int group, Input input) {
-        if (node.world().checks(group)) {
-            node.replica(group).stepping(input);
+        SimReplica replica = node.replica(group);
+        if (input instanceof Input.Received(Message message)
+                && replica.status().last() == 0
+                && message.term() > replica.status().term()
+                && node.enterGeneration(group, message.term())) {
+            node.replica(group).beginEmpty(replica.journal().issuedState());
+            node.replica(group).created(replica.config(), replica.status());
         }
+        node.replica(group).stepping(input);
     }
 
     @Override
     public void stepped(int group, Input input, List<Effect> effects, Status status) {
-        if (node.world().checks(group)) {
-            node.replica(group).stepped(input, effects, status);
-        }
+        node.replica(group).stepped(input, effects, status);
     }
 
     @Override
     public void reading(int group, long index, long applied) {
-        if (node.world().checks(group)) {
-            node.replica(group).reading(index, applied);
-        }
+        node.replica(group).reading(index, applied);
     }
 
     @Override
     public void known(int group, Consistency level) {
         node.count("reads that asked nobody: " + level);
-        if (node.world().checks(group)) {
-            node.replica(group).known(level);
-        }
+        node.replica(group).known(level);
     }
 
     void sending(Message message) {
-        if (node.world().checks(message.group())) {
-            node.replica(message.group()).sending(message);
-        }
+        node.replica(message.group()).sending(message);
     }
 
     void wakeLoop() {

@@ -10,7 +10,6 @@ import io.muster.transport.Transport;
 import io.muster.transport.TransportConfig;
 import io.muster.wire.Call;
 import io.muster.wire.DirectCall;
-import io.muster.wire.FormatNumber;
 import io.muster.wire.FrameLimits;
 import io.muster.wire.Hello;
 import java.util.ArrayDeque;
@@ -106,7 +105,7 @@ final class SimTransport implements Transport {
                 0,
                 0,
                 me.schema(),
-                FormatNumber.CURRENT,
+                node.format(),
                 config.policy().info(peer, theirs));
     }
 

@@ -10,10 +10,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +37,9 @@ public final class SimWorld {
     // Parsed at the first start, because a node that a test configures itself needs none.
     private final Map<Integer, MusterConfig> configs = new TreeMap<>();
     private final Map<Integer, SimGroup> created = new TreeMap<>();
-    private final Set<Integer> retirable = new TreeSet<>();
+    // The generations that the catalog or a mark has begun, by group id and first term.
+    private final Map<Integer, TreeMap<Long, SimGroup>> successors = new TreeMap<>();
+    private boolean asksPeers;
     private Map<String, Supplier<CommandHandler>> kinds = Map.of();
     private final BlockingWrites blockingWrites = new BlockingWrites();
     private boolean comparesReplicas = Boolean.getBoolean("muster.sim.divergence");
@@ -233,7 +233,7 @@ public final class SimWorld {
      * were created at run time.
      */
     void starting(int node) {
-        created.values().forEach(group -> group.replica(node).starting());
+        createdReplicas(node).forEach(SimReplica::starting);
     }
 
     /**
@@ -241,22 +241,41 @@ public final class SimWorld {
      * deleted.
      */
     Stream<SimReplica> createdReplicas(int node) {
-        return created.values().stream().map(group -> group.replica(node));
+        return created.keySet().stream().map(node(node)::replica);
     }
 
-    /**
-     * Lets a group be retired and begin again. The Raft checkers assume one log for each group, so they skip this one,
-     * and the scenario must check its answers.
-     *
-     * @param group the name of a static group
-     */
-    public void allowRetirement(String group) {
-        retirable.addAll(GroupIds.of(List.of(group)).values());
+    /** Makes a node without data ask its peers before it forms a cluster, as in production. By default it does not. */
+    public void askPeersAtStart() {
+        asksPeers = true;
     }
 
-    /** Returns whether the Raft checkers watch a group. */
-    boolean checks(int group) {
-        return !retirable.contains(group);
+    /** Returns whether nodes ask their peers, in which case a test may also list the peers of each. */
+    public boolean asksPeers() {
+        return asksPeers;
+    }
+
+    /** Gives a group whose first entry has a later term its own checkers, which demand one such entry. */
+    void begins(int id, long term) {
+        successors.computeIfAbsent(id, _ -> new TreeMap<>()).computeIfAbsent(term, _ -> {
+            SimGroup group = new SimGroup("group #" + Integer.toHexString(id) + " from term " + term);
+            nodes.forEach(node -> group.join(new SimReplica(node, group)));
+            return group;
+        });
+    }
+
+    /** Returns the generation of a group to which a term belongs, or null for the first. */
+    @Nullable
+    SimGroup successor(int id, long term) {
+        Map.Entry<Long, SimGroup> found =
+                successors.containsKey(id) ? successors.get(id).floorEntry(term) : null;
+        return found == null ? null : found.getValue();
+    }
+
+    /** Prepares the checkers of the static groups and the catalog for a disaster recovery. */
+    void rewind() {
+        groups.forEach(SimGroup::rewind);
+        created(GroupIds.CATALOG).rewind();
+        successors.values().forEach(generations -> generations.values().forEach(SimGroup::rewind));
     }
 
     /**

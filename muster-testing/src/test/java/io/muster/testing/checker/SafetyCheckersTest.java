@@ -44,7 +44,7 @@ class SafetyCheckersTest {
     }
 
     private static Status.PeerStatus peer(long match, long next) {
-        return new Status.PeerStatus(2, match, next, 0, 0);
+        return new Status.PeerStatus(2, match, next, 0, 0, false);
     }
 
     private static Entry entry(long index, long term, String text) {

@@ -77,7 +77,7 @@ class StateCheckersTest {
     }
 
     private static Status.PeerStatus peer(long key, long next, long inflight) {
-        return new Status.PeerStatus(key, 5, next, 0, inflight);
+        return new Status.PeerStatus(key, 5, next, 0, inflight, false);
     }
 
     @Test

@@ -155,11 +155,11 @@ class DisputeScenarioTest {
     void theDisputeOfARetiredGroupDoesNotPassToItsSuccessor() {
         start(3);
         writeWithBiasOn("n2", "n3");
-        sim.world().allowRetirement(GROUP);
         for (boolean next : List.of(true, false)) {
             sim.ids().forEach(sim::stop);
             retired = next;
             sim.ids().forEach(sim::restart);
+            sim.runFor(Duration.ofSeconds(5));
         }
         told.clear();
         sim.stop("n1");

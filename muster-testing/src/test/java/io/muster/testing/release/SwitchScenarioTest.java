@@ -17,6 +17,7 @@ import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.ServiceException;
+import io.muster.node.storage.GroupIds;
 import io.muster.read.ReadOptions;
 import io.muster.testing.SimNodes;
 import java.io.IOException;
@@ -327,6 +328,8 @@ class SwitchScenarioTest {
         String leader = sim.leader(GROUP);
         List<String> others = ALL.stream().filter(id -> !id.equals(leader)).toList();
         write(leader);
+        // The others would elect a leader while one of them tries to hand the catalog to this one.
+        sim.node(leader).administration().transfer(GroupIds.CATALOG_NAME, leader, Duration.ofSeconds(5));
         sim.partition(leader);
         var unanswered = cluster.write(leader);
         sim.runFor(Duration.ofMillis(20));

@@ -333,7 +333,7 @@ public final class Builds {
     private boolean hasHeardMembers(MusterNode node) {
         return !delivered.isEmpty()
                 || (Members.othersWithServices(node).isEmpty()
-                        && Members.ofFirstGroup(node).stream()
+                        && Members.ofCluster(node).stream()
                                 .anyMatch(member -> member.id().equals(node.id())));
     }
 

@@ -4,7 +4,6 @@ import io.muster.ClusterEvent;
 import io.muster.ClusterStatus;
 import io.muster.GroupException;
 import io.muster.Member;
-import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.codes.NodeCodes;
 import io.muster.status.ProbeRules;
@@ -119,14 +118,6 @@ final class NodeProblems {
                 .flatMap(group -> Stream.ofNullable(ProbeRules.stuckThread(group, node.config())))
                 .findFirst()
                 .ifPresent(reason -> found.add(ProblemKind.NODE_UNREADY.onNode(node.id(), "", reason)));
-        if (listsOnlyItself() && !peers(groups).isEmpty()) {
-            found.add(ProblemKind.NODE_WARNING.onNode(
-                    node.id(),
-                    "",
-                    NodeCodes.PEER_LIST_DIFFERS + " muster.peers lists no other node, so this node would form a second"
-                            + " cluster if it ever started without its data. List all nodes on it: "
-                            + peers(groups).keySet() + " are missing"));
-        }
         unready.get()
                 .ifPresent(reason ->
                         found.add(ProblemKind.NODE_UNREADY.onNode(node.id(), "", Redaction.withoutValues(reason))));
@@ -139,16 +130,6 @@ final class NodeProblems {
             }
         });
         return found;
-    }
-
-    private boolean listsOnlyItself() {
-        MusterConfig.Peers peers = node.config().peers();
-        return !peers.discovered()
-                && !node.config().membership().join()
-                && node.config().membership().votes()
-                && peers.list().size() <= 1
-                && peers.list().stream()
-                        .allMatch(peer -> peer.id() == null || node.id().equals(peer.id()));
     }
 
     /** Returns the problems in the group statuses of one node, which need not be this node. */

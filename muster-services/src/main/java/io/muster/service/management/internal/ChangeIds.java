@@ -74,7 +74,7 @@ final class ChangeIds {
     /** Returns {@code NEW} as soon as a majority has said so, and otherwise the reason once all have answered. */
     private CompletableFuture<Answer> ask(String id) {
         List<Member> voters =
-                Members.ofFirstGroup(node).stream().filter(Member::voter).toList();
+                Members.ofCluster(node).stream().filter(Member::voter).toList();
         CompletableFuture<Answer> verdict = new CompletableFuture<>();
         AtomicInteger lacking = new AtomicInteger(voters.size() / 2 + 1);
         AtomicInteger open = new AtomicInteger(voters.size());

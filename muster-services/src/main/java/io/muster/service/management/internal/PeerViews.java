@@ -82,8 +82,7 @@ final class PeerViews {
 
     /** Returns the releases of all groups, as each other member that answers in time sees them. */
     List<Administration.ReleaseStatus> releases() {
-        Stream<String> others =
-                Members.ofFirstGroup(node).stream().map(Member::id).filter(id -> !id.equals(node.id()));
+        Stream<String> others = Members.ofCluster(node).stream().map(Member::id).filter(id -> !id.equals(node.id()));
         return askAll(RELEASES, others)
                 .flatMap(answer -> answer.groups().stream())
                 .toList();

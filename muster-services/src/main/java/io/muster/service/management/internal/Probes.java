@@ -71,9 +71,7 @@ public final class Probes {
     }
 
     private Map<String, Object> started() {
-        return check(
-                "muster-recovery",
-                first(status -> ProbeRules.recovered(status.phase()) ? null : "the phase is " + status.phase()));
+        return check("muster-recovery", first(ProbeRules::notStarted));
     }
 
     private Map<String, Object> ready() {

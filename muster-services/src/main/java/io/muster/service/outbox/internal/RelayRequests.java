@@ -30,7 +30,7 @@ final class RelayRequests {
 
     /** Asks a member to relay a batch. Returns false, because a client does not learn whether the batch had rows. */
     static boolean send(MusterNode node, String batch) {
-        List<Member> members = Members.ofFirstGroup(node).stream()
+        List<Member> members = Members.ofCluster(node).stream()
                 .filter(member -> member.role() != Member.Role.WITNESS && member.state() != Member.State.UNREACHABLE)
                 .toList();
         if (!members.isEmpty()) {

@@ -11,7 +11,7 @@ import io.muster.ServiceException;
 import io.muster.codec.type.Added;
 import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
-import io.muster.config.PermanentMembers;
+import io.muster.internal.NodeInternals;
 import io.muster.question.Asked;
 import io.muster.question.Body;
 import io.muster.question.Empty;
@@ -145,11 +145,11 @@ final class PlacementPlanner {
     }
 
     /**
-     * If this node is a temporary member, which is about to leave, waits for its shards to be moved away. Several
-     * temporary members may stop at once, and they may form the majority of a shard.
+     * Waits for this node's shards to be moved away, if it is about to leave the cluster. Several members may leave at
+     * once, and they may form the majority of a shard.
      */
     void vacate() {
-        if (!shards.placed() || !PermanentMembers.isTemporary(node.config())) {
+        if (!shards.placed() || !NodeInternals.of(node).leavesAtStop()) {
             return;
         }
         draining = true;
@@ -181,11 +181,17 @@ final class PlacementPlanner {
                 .filter(id -> shards.leadingTerm(id) > 0)
                 .forEach(id -> bytes.put(id.name(), shards.bytesIfKnown(id)));
         return new Offer(
-                !stopped && node.glance(shards.clusterGroup()).ready(),
+                !stopped && takesShards(),
                 draining,
                 node.config().leadership().eagerness() > 0,
                 balancer.weight(),
                 bytes);
+    }
+
+    /** A new node may be unready only because a shard needs it as a replica. */
+    private boolean takesShards() {
+        String reason = node.glance(shards.clusterGroup()).reason();
+        return reason == null || reason.startsWith(NodeCodes.ROLLOUT_HELD);
     }
 
     private Offer call(String member, Request request) {

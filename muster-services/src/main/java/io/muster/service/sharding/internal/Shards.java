@@ -16,6 +16,7 @@ import io.muster.internal.NodeInternals;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
+import io.muster.service.internal.Members;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.SizeLimit;
@@ -143,16 +144,9 @@ final class Shards {
         return queries;
     }
 
-    /**
-     * Returns a group that every member has, if possible one that is not a shard. Only with placement is there always
-     * such a non-shard group.
-     */
+    /** Returns the name of the group that has all members of the cluster. */
     String clusterGroup() {
-        List<String> groups = node.groups();
-        return groups.stream()
-                .filter(name -> !name.startsWith("muster-shard-"))
-                .findFirst()
-                .orElse(groups.getFirst());
+        return Members.clusterGroup(node);
     }
 
     /** Runs a query on this node's replica as it is, or returns the fallback if there is none. */

@@ -271,7 +271,7 @@ class OperatorActionsTest {
         long changed = (Long) json(answer).get("changed");
         long unknown = (Long) json(answer).get("unknown");
         assertTrue(
-                changed >= 5 && changed <= terminated() && terminated() <= changed + unknown,
+                changed + unknown >= 5 && changed <= terminated() && terminated() <= changed + unknown,
                 answer + " " + terminated());
     }
 

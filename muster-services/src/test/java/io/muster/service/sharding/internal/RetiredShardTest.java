@@ -19,7 +19,6 @@ class RetiredShardTest {
         PlacedCluster cluster = new PlacedCluster(seed, 5, 5, "muster.shards", "1");
         cluster.settle();
         cluster.ledgers("n1").get("a").add("old");
-        cluster.sim.world().allowRetirement(SHARD);
         return cluster;
     }
 
@@ -28,6 +27,7 @@ class RetiredShardTest {
             cluster.keys.put(node, Map.of("muster.groups.retired", SHARD));
             cluster.sim.restart(node);
         }
+        cluster.sim.runFor(PlacedCluster.SECOND.multipliedBy(5));
         cluster.keys.clear();
         nodes.forEach(cluster.sim::restart);
         cluster.sim.runFor(PlacedCluster.SECOND.multipliedBy(20));

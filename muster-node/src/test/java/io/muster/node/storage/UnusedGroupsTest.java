@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The data that remains when a release drops or renames a group. */
 @Tag("deep")
-class OrphanedGroupsTest {
+class UnusedGroupsTest {
     private static final int WRITES = 400;
 
     @TempDir

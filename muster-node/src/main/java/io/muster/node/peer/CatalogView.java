@@ -1,0 +1,114 @@
+package io.muster.node.peer;
+
+import io.muster.raft.Membership;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the catalog means for the other parts of this node. The event loop publishes it; any thread may read it.
+ *
+ * <p>Until the catalog has {@linkplain #isAdopted adopted} the cluster, each group decides on its own members, and no
+ * group begins or is retired.
+ */
+public final class CatalogView {
+    /**
+     * A static group of this build that does not work yet.
+     *
+     * @param begun whether it has begun, and is only not ready yet
+     * @param obstacle why it cannot begin now, or null if that is only a matter of time
+     * @param ignored whether readiness ignores it, so that a rollout can reach the members that lack it
+     */
+    public record Pending(boolean begun, @Nullable String obstacle, boolean ignored) {}
+
+    /**
+     * The cluster as the catalog has it, or before the adoption as the first group has it.
+     *
+     * @param unready why this node is not ready in that group, or null
+     */
+    public record Cluster(Membership members, @Nullable String unready) {}
+
+    /**
+     * Why the next machine of a rollout must stay.
+     *
+     * @param reason the text, which starts with an error code
+     * @param lasting whether only another build ends it. Other reasons for unreadiness may then be its effects
+     */
+    public record Hold(String reason, boolean lasting) {}
+
+    private volatile boolean adopted;
+    private volatile boolean established;
+    private volatile boolean mayElect = true;
+    private volatile Map<String, Pending> pending = Map.of();
+    private volatile Cluster cluster = new Cluster(Membership.NONE, null);
+    private volatile @Nullable Hold hold;
+    private volatile Supplier<Map<Long, Long>> removed = Map::of;
+
+    /** Returns whether the catalog decides on the members and groups. */
+    public boolean isAdopted() {
+        return adopted;
+    }
+
+    /** Returns whether the catalog has had a leader. */
+    public boolean isEstablished() {
+        return established;
+    }
+
+    /** Returns whether the static groups may hold elections. After a start, one of them might have been retired. */
+    public boolean mayElect() {
+        return mayElect;
+    }
+
+    /** Returns the state of a group that does not work yet, or null. */
+    public @Nullable Pending pending(String group) {
+        return pending.get(group);
+    }
+
+    /** Returns whether a group has begun, as far as this node knows. */
+    public boolean hasBegun(String group) {
+        Pending waiting = pending(group);
+        return waiting == null || waiting.begun;
+    }
+
+    /** Returns why the calls of a group fail at once, or null. */
+    public @Nullable String obstacle(String group) {
+        Pending waiting = pending(group);
+        return waiting == null ? null : waiting.obstacle;
+    }
+
+    public Cluster cluster() {
+        return cluster;
+    }
+
+    public @Nullable Hold hold() {
+        return hold;
+    }
+
+    /** Returns whether an operator has removed the node with a key and a data directory. */
+    public boolean wasRemoved(long key, long directoryId) {
+        return Long.valueOf(directoryId).equals(removed.get().get(key));
+    }
+
+    /** Sets the source of the directory ids of the nodes that an operator has removed, by key. */
+    public void readRemovals(Supplier<Map<Long, Long>> source) {
+        removed = source;
+    }
+
+    public void publishStage(boolean isEstablished, boolean isAdopted, boolean allowsElections) {
+        established = isEstablished;
+        adopted = isAdopted;
+        mayElect = allowsElections;
+    }
+
+    public void publishCluster(Cluster next) {
+        cluster = next;
+    }
+
+    public void publishPending(Map<String, Pending> next) {
+        pending = Map.copyOf(next);
+    }
+
+    public void publishHold(@Nullable Hold next) {
+        hold = next;
+    }
+}
