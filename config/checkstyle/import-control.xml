@@ -236,6 +236,7 @@
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="snapshots">
+      <allow class="io.muster.node.storage.GroupIds"/>
       <allow pkg="io.muster.node.(telemetry|threads|clock|events|peer|call|snapshots)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
@@ -248,6 +249,7 @@
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="state">
+      <allow class="io.muster.node.storage.GroupIds"/>
       <allow pkg="io.muster.node.(telemetry|threads|clock|events|call|snapshots|divergence|state|standing)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>

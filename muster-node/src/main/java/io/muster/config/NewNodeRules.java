@@ -66,8 +66,8 @@ public final class NewNodeRules {
         if (unset || (remote && !directory.isAbsolute())) {
             throw new DeploymentRejectedException(
                     List.of(ConfigCodes.DATA_DIRECTORY + " " + key + ": " + (unset ? "is not set" : "is relative")
-                            + ", so a deployment into another folder would start an empty cluster. Name an absolute directory that"
-                            + " outlasts deployments, such as /var/lib/muster"));
+                            + ", so a deployment into another folder would start an empty cluster. Name an absolute"
+                            + " directory that outlasts deployments, such as /var/lib/muster"));
         }
     }
 

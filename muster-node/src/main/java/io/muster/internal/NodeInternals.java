@@ -89,7 +89,7 @@ public interface NodeInternals {
     /** Returns whether every member has announced this build's format number to this node. */
     boolean isUpgraded();
 
-    /** Returns whether this node would leave the cluster if it stopped now, as a temporary member or a surplus voter. */
+    /** Returns whether this node would leave the cluster at a stop, as a temporary member or a surplus voter. */
     boolean leavesAtStop();
 
     /**

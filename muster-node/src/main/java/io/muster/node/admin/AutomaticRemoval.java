@@ -108,9 +108,9 @@ public final class AutomaticRemoval {
     }
 
     /**
-     * Returns a voter that stops, and as many silent ones as must go with it so that most of the rest answer. Its removal
-     * could never complete otherwise. The failure detector does not suffice, because a platform may have killed a machine
-     * a moment ago.
+     * Returns a voter that stops, and as many silent ones as must go with it so that most of the rest answer. Its
+     * removal could never complete otherwise. The failure detector does not suffice, because a platform may have killed
+     * a machine a moment ago.
      */
     private List<String> goingWith(String leaving) {
         List<String> others = glance(parts.table().catalogGroup()).members().stream()

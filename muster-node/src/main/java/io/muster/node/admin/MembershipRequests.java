@@ -227,7 +227,7 @@ public final class MembershipRequests {
         }
     }
 
-    /** Asks a group's leader for the removals that the catalog has. A leader that it has removed does not learn of them. */
+    /** Asks a group's leader for the catalog's removals. A leader that is among them does not learn of them. */
     private void askToFollow(LocalGroup group, long deadline) {
         Membership members = group.status().membership();
         List<MemberChange> removals =

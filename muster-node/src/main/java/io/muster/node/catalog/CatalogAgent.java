@@ -169,7 +169,7 @@ public final class CatalogAgent {
         }
     }
 
-    /** Returns whether no reached member has a catalog. One of the previous release has none, and does not report. */
+    /** Returns whether no reached member has a catalog. One of the previous release does not report. */
     private boolean lacksCatalog(Set<Long> members, Map<Long, MemberReport> reports) {
         PeerRegistry peers = parts.context().peerAdmission().peerRegistry();
         return !members.isEmpty()
@@ -183,7 +183,7 @@ public final class CatalogAgent {
                 });
     }
 
-    /** Returns the members of the cluster. Before the adoption, any group that has had a leader may list further ones. */
+    /** Returns the members of the cluster. Before the adoption, any group that has had a leader may list more. */
     private Map<Long, MemberInfo> members() {
         Map<Long, MemberInfo> members = new TreeMap<>();
         for (LocalGroup group :

@@ -87,7 +87,7 @@ public record NodeComponents(
         return !voters.contains(NodeKey.of(id)) || voters.size() > clusterSize();
     }
 
-    /** Returns whether this node asks to be removed at an orderly stop. A learner that stays one is only removed later. */
+    /** Returns whether this node asks to be removed at an orderly stop. A mere learner is removed later. */
     public boolean leavesAtStop() {
         Membership.Member self = clusterSize() == 0
                 ? null

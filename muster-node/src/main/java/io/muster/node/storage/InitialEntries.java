@@ -86,28 +86,30 @@ public record InitialEntries(LogStore log, SnapshotStore snapshots, Collection<I
 
     /**
      * Gives a catalog to data without one if this build runs none of its groups, so that no group could agree on it.
-     * Returns false if the cluster has other members than {@code self}, which would have to agree.
+     *
+     * @throws io.muster.DeploymentRejectedException if the cluster has other members, which would have to agree
      */
-    boolean foundCatalogIfNoGroupRuns(long self) {
+    void foundCatalogIfNoGroupRuns(long self) {
         Restored catalog = log.restored(GroupIds.CATALOG);
         List<Integer> led = log.groups().stream()
                 .filter(id -> id > 0
                         && Generation.isEstablished(log.restored(id).terms().lastIndex()))
                 .toList();
         if (catalog.terms().lastIndex() > 0 || led.isEmpty() || common().anyMatch(led::contains)) {
-            return true;
+            return;
         }
         Restored unused = restored(led.getFirst());
         Membership members = Objects.requireNonNull(newest(unused));
         if (members.members().size() > 1 || !members.electorate().isOnly(self)) {
-            return false;
+            throw NodeStorage.rejected("muster.data.dir: this build has none of the groups in this data, which an"
+                    + " earlier version of Muster has written. Keep one of them until all nodes run this version,"
+                    + " and remove it in the next deployment");
         }
         long term = Math.max(
                 Generation.addedTerm(unused.hardState().term()),
                 catalog.hardState().term());
         log.write(firstWrites(GroupIds.CATALOG, new Entry(1, term, EntryKind.CONFIG, members.encode())));
         log.force();
-        return true;
     }
 
     /** Returns the writes that store the first entry of a group, which is committed from the start. */

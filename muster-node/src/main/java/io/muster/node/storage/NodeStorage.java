@@ -258,6 +258,11 @@ public record NodeStorage(
         }
     }
 
+    private static void checkMembers(MusterConfig config, InitialEntries stored) {
+        requirePeers(config, stored);
+        stored.foundCatalogIfNoGroupRuns(NodeKey.of(config.node().id()));
+    }
+
     /** A node that asks no peer would form a second cluster if it ever started without its data. */
     private static void requirePeers(MusterConfig config, InitialEntries stored) {
         Set<String> others =
@@ -308,12 +313,7 @@ public record NodeStorage(
                 first.write(metadata.joins() ? Origin.joining(inForce) : origin);
                 warnIfAlone(directory.opener.config(), metadata.joins() ? null : origin.initialVoters());
             }
-            requirePeers(directory.opener.config(), first);
-            if (!first.foundCatalogIfNoGroupRuns(owner.nodeKey())) {
-                throw rejected(
-                        "muster.data.dir: this build has none of the groups in this data, which an earlier version of Muster"
-                                + " has written. Keep one of them until all nodes run this version, and remove it in the next deployment");
-            }
+            checkMembers(directory.opener.config(), first);
             // A directory without a log gets a new id, because it lacks what its peers have recorded.
             NodeMetadata next = next(metadata, empty, directory.opener.random());
             directory.metadata.write(next.ofWitness(witness));

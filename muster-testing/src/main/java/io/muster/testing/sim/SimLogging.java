@@ -7,8 +7,9 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Redirects the log output of simulated nodes to the trace, where it is ordered with all other events. It is printed only with {@code -Dmuster.sim.log=true},
- * because a randomized run has thousands of elections. Real nodes in the same process log as usual.
+ * Redirects the log output of simulated nodes to the trace, where it is ordered with all other events. It is printed
+ * only with {@code -Dmuster.sim.log=true}, because a randomized run has thousands of elections. Real nodes in the same
+ * process log as usual.
  */
 final class SimLogging {
     private static final boolean PRINTS_ALL = Boolean.getBoolean("muster.sim.log");
