@@ -20,6 +20,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -198,6 +201,41 @@ class CatalogScenarioTest {
         sim.crash("n2");
         sim.runFor(SILENCE);
         assertVoters("n1", "n2", "n3", "n4");
+    }
+
+    @Test
+    void aDemotedMemberReturnsAsALearnerUntilItIsPromoted() {
+        start();
+        roll("n4");
+        sim.node("n1").administration().demote("n4", TIMEOUT);
+        for (List<String> voters : List.of(FOUNDERS, List.of("n1", "n2", "n3", "n4"))) {
+            sim.crash("n4");
+            sim.runFor(SILENCE);
+            assertEquals(3, sim.node("n1").glance(MAIN).members().size());
+            roll("n4");
+            sim.runFor(Duration.ofSeconds(2));
+            assertVoters(voters.toArray(String[]::new));
+            sim.node("n1").administration().promote("n4", TIMEOUT);
+        }
+    }
+
+    @Test
+    void callsThatFillTheQueueDoNotKeepTheirNodeFromVoting() {
+        keys.put("muster.limits.queue", "20");
+        start();
+        FOUNDERS.forEach(sim::crash);
+        sim.restart("n1");
+        List<CompletableFuture<Integer>> calls = IntStream.range(0, 20)
+                .mapToObj(_ -> sim.node("n1").group(MAIN).<Integer>writeAsync(1, TIMEOUT))
+                .toList();
+        sim.runFor(Duration.ofSeconds(2));
+        sim.restart("n2");
+        sim.runFor(Duration.ofSeconds(5));
+        assertEquals(
+                20,
+                calls.stream()
+                        .filter(call -> call.state() == Future.State.SUCCESS)
+                        .count());
     }
 
     @Test

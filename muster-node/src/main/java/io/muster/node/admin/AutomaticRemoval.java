@@ -176,12 +176,27 @@ public final class AutomaticRemoval {
                 parts.view().leadingTerm(primary, now) > 0 && !parts.health().isStopping();
         for (String id : silent) {
             long since = silentSince.computeIfAbsent(id, _ -> now);
-            if (leads && now - since >= limit && parts.mayLeave(id) && removing.compareAndSet(false, true)) {
+            if (leads
+                    && now - since >= limit
+                    && parts.mayLeave(id)
+                    && !awaitsPlacement(id)
+                    && removing.compareAndSet(false, true)) {
                 // A refused removal is repeated later, and the other silent members go first.
                 silentSince.put(id, now - limit + Math.min(limit, ATTEMPT.toNanos()));
                 host.system().execute("muster-leave", () -> removeSilent(id));
             }
         }
+    }
+
+    /** A learner costs no quorum, so it may keep its shards for the grace period of the placement. */
+    private boolean awaitsPlacement(String id) {
+        long key = NodeKey.of(id);
+        return !permanent.excludes(id)
+                && !parts.table().primary().status().membership().electorate().contains(key)
+                && parts.table().staticGroups().values().stream()
+                        .map(group -> group.driver().placement())
+                        .anyMatch(shard ->
+                                shard.placed() && shard.report().members().member(key) != null);
     }
 
     private void removeSilent(String id) {

@@ -212,6 +212,7 @@ public final class MembershipRequests {
         }
         // A group that lags may still count other machines that have gone, so it must follow the catalog as a whole.
         long deadline = deadline(timeout);
+        ids.forEach(id -> keepRole(NodeKey.of(id), timeout));
         repeatUntil(parts.table().catalogGroup(), request, seen -> fulfilled(seen, changes), deadline, false);
         while (deadline - parts.environment().nanoTime() > 0) {
             List<LocalGroup> behind = parts.groups().values().stream()
@@ -224,6 +225,19 @@ public final class MembershipRequests {
             }
             behind.forEach(group -> askToFollow(group, deadline));
             parts.environment().park(this, PAUSE_NANOS);
+        }
+    }
+
+    /** A member that an operator has made a learner would otherwise return as a voter. */
+    private void keepRole(long key, Duration timeout) {
+        LocalGroup catalog = parts.table().catalogGroup();
+        Membership.Member member = catalog.status().membership().member(key);
+        long directory = member == null || MemberAlignment.votes(member)
+                ? 0
+                : MemberInfo.of(member).directoryId();
+        if (member != null
+                && directory != parts.table().catalog().cluster().learners().getOrDefault(key, 0L)) {
+            catalog.handle().write(new GroupCatalog.KeepRole(key, directory), timeout);
         }
     }
 

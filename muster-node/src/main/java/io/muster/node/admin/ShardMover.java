@@ -178,7 +178,7 @@ public final class ShardMover {
         parts.table().staticGroups().forEach((name, group) -> {
             LeaderReport report = group.driver().placement().report();
             boolean mayHold = group.driver().placement().placed()
-                    && parts.table().hasMembers(group)
+                    && parts.table().mayHaveBegun(group)
                     && (report.leader() == 0 || report.members().member(key) != null);
             // A removed node can rejoin only without its data, and the shard may be waiting for its replica.
             if (mayHold && lacksQuorum(group)) {

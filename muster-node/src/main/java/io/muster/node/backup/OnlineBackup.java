@@ -11,6 +11,8 @@ import io.muster.node.call.LockedSection;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.LocalGroup;
+import io.muster.node.groups.StaticGroup;
+import io.muster.node.peer.CatalogView;
 import io.muster.node.state.Capture;
 import io.muster.node.storage.GroupIds;
 import java.io.IOException;
@@ -125,8 +127,7 @@ public final class OnlineBackup {
                 parts.table().kinds().isEmpty() ? null : parts.table().catalog();
         List<LocalGroup> groups = new ArrayList<>(parts.table().staticGroups().values());
         // A restore gives the cluster a new catalog, unless that has to list created groups.
-        groups.removeIf(
-                group -> group.isCatalog() ? catalog == null : !parts.table().hasMembers(group));
+        groups.removeIf(group -> group.isCatalog() ? catalog == null : hasNotBegun(group));
         long version = catalog == null ? 0 : addCreated(catalog, groups);
         long attempt = remote.newAttempt();
         for (LocalGroup group : groups) {
@@ -138,6 +139,22 @@ public final class OnlineBackup {
             throw new BackupCall.RetryException("groups were still being created or deleted");
         }
         return saved;
+    }
+
+    /** Returns whether a group certainly has no data. After a start, this node may just not have heard of it yet. */
+    private boolean hasNotBegun(LocalGroup group) {
+        if (parts.table().hasMembers(group)) {
+            return false;
+        }
+        CatalogView view = parts.context().peerAdmission().catalog();
+        if (!view.isAdopted()) {
+            return !group.driver().placement().placed()
+                    && view.obstacle(group.handle().name()) != null;
+        }
+        parts.table().catalogGroup().handle().catchUp(call.remaining());
+        StaticGroup listed =
+                parts.table().catalog().cluster().groups().get(group.driver().id());
+        return listed == null || !listed.exists();
     }
 
     private GroupSnapshot snapshotOf(LocalGroup group, long attempt) {

@@ -29,6 +29,7 @@ public final class CallLimiter implements CallSlots {
     private final long bytesMax;
     private final boolean waits;
     private final NodeEnvironment environment;
+    private final @Nullable CallLimiter ofCatalog;
     private final AtomicLong calls = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
@@ -57,10 +58,20 @@ public final class CallLimiter implements CallSlots {
     }
 
     public CallLimiter(MusterConfig.Limits limits, NodeEnvironment environment) {
+        this(limits, environment, new CallLimiter(limits, environment, null));
+    }
+
+    private CallLimiter(MusterConfig.Limits limits, NodeEnvironment environment, @Nullable CallLimiter ofCatalog) {
+        this.ofCatalog = ofCatalog;
         this.environment = environment;
         this.callsMax = limits.queue();
         this.bytesMax = limits.inflightBytes();
         this.waits = limits.waits();
+    }
+
+    /** Returns the separate capacity of the catalog, for which the calls that fill this one may be waiting. */
+    public CallLimiter ofCatalog() {
+        return Objects.requireNonNull(ofCatalog);
     }
 
     /** Returns a view of this capacity with a reserve of its own. */
@@ -214,6 +225,9 @@ public final class CallLimiter implements CallSlots {
      */
     public void shut(Function<@Nullable CommandId, MusterException> why) {
         shut = why;
+        if (ofCatalog != null) {
+            ofCatalog.shut(why);
+        }
         lock.lock();
         try {
             capacityFreed.signalAll();

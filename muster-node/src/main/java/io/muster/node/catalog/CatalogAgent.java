@@ -91,7 +91,9 @@ public final class CatalogAgent {
         this.withoutQuorumAt = parts.environment().nanoTime();
         this.mayElect = !Generation.isEstablished(catalog.status().last());
         parts.table().catalog().begin(catalog.state()::members);
-        view.readRemovals(() -> parts.table().catalog().cluster().removed());
+        view.readRemovals(
+                () -> parts.table().catalog().cluster().removed(),
+                () -> parts.table().catalog().cluster().learners());
         view.publishStage(!mayElect, false, mayElect);
         publish(null, withoutQuorumAt);
     }

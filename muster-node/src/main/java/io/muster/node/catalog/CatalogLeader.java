@@ -7,7 +7,6 @@ import io.muster.node.groups.ClusterRecord;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.StaticGroup;
-import io.muster.node.membership.BirthMark;
 import io.muster.node.membership.MemberAlignment;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.storage.Generation;
@@ -39,6 +38,8 @@ import java.util.stream.Stream;
 final class CatalogLeader {
     /** A bound on the bytes of one group in a command, without its members. */
     private static final int GROUP_BYTES = 256;
+
+    private static final int DIRECTORY_BYTES = 18;
 
     private final NodeComponents parts;
     private final LocalGroup catalog;
@@ -116,11 +117,16 @@ final class CatalogLeader {
 
     private void begin(List<MemberReport> ofVoters, Map<Long, MemberReport> reports) {
         Membership present = catalog.status().membership();
-        List<Membership.Member> named = CatalogBirth.withDirectories(present, reports);
-        if (named.size() < present.members().size()) {
+        if (CatalogBirth.withDirectories(present, reports).size()
+                < present.members().size()) {
             return;
         }
-        byte[] members = BirthMark.firstEntry(named).toArray();
+        Map<Long, Long> directories = new TreeMap<>();
+        present.members().stream()
+                .filter(member -> MemberInfo.of(member).directoryId() == 0 && reports.containsKey(member.key()))
+                .forEach(member -> directories.put(
+                        member.key(),
+                        Objects.requireNonNull(reports.get(member.key())).directoryId()));
         long added = Generation.addedTerm(catalog.status().term());
         List<StaticGroup> begun = new ArrayList<>();
         names.forEach((id, name) -> {
@@ -129,10 +135,10 @@ final class CatalogLeader {
                     && (before == null || !before.exists())
                     && ofVoters.stream().allMatch(voter -> voter.groups().contains(id))) {
                 long term = before == null ? added : Math.max(added, before.term());
-                begun.add(new StaticGroup(id, name, term, StaticGroup.State.ACTIVE, members));
+                begun.add(new StaticGroup(id, name, term, StaticGroup.State.ACTIVE, new byte[0]));
             }
         });
-        write(begun, members.length, GroupCatalog.Begin::new);
+        write(begun, DIRECTORY_BYTES * directories.size(), some -> new GroupCatalog.Begin(some, directories));
     }
 
     /** Returns whether each voter lists all voters. That does not count while an operator is removing one. */

@@ -45,8 +45,19 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
      */
     public record Adopt(List<StaticGroup> groups, int size) implements Order {}
 
-    /** The command that begins static groups. */
-    public record Begin(List<StaticGroup> groups) implements Order {}
+    /**
+     * The command that begins static groups, with the catalog's members.
+     *
+     * @param directories by node key, the directory ids that the catalog's configuration lacks
+     */
+    public record Begin(List<StaticGroup> groups, Map<Long, Long> directories) implements Order {}
+
+    /**
+     * The command that records whether a silent member, which is about to be removed, returns as a learner.
+     *
+     * @param learnerDirectory the id of its directory if it does, and otherwise 0
+     */
+    public record KeepRole(long node, long learnerDirectory) implements Order {}
 
     /** The command that retires static groups. */
     public record Retire(List<StaticGroup> groups) implements Order {}
@@ -209,12 +220,20 @@ public final class GroupCatalog implements StateMachine<GroupCatalog.Order, Grou
             case Delete delete -> delete(delete);
             case Left left -> left(left);
             case Adopt adopt -> become(cluster.adopt(adopt, term));
-            case Begin begin -> become(cluster.with(begin.groups));
+            case Begin begin -> begin(begin);
+            case KeepRole keep -> become(cluster.keepRole(keep));
             case Retire retire -> become(cluster.with(retire.groups));
             case Resize resize -> become(cluster.resize(resize));
         };
         version.incrementAndGet();
         return answer;
+    }
+
+    private Answer begin(Begin order) {
+        byte[] first = named(members.get(), order.directories);
+        return become(cluster.with(order.groups.stream()
+                .map(group -> new StaticGroup(group.id(), group.name(), group.term(), group.state(), first))
+                .toList()));
     }
 
     private Answer become(ClusterRecord next) {

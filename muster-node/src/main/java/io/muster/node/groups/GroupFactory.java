@@ -82,7 +82,8 @@ public record GroupFactory(
             state.rememberInitial();
         }
         restore(id, state, restored.snapshot());
-        GroupReads reads = new GroupReads(groupContext, driver.readLeases(), admission, loop.requests(), () -> {
+        CallLimiter slots = id == GroupIds.CATALOG ? admission.ofCatalog() : admission;
+        GroupReads reads = new GroupReads(groupContext, driver.readLeases(), slots, loop.requests(), () -> {
             GroupException gone = driver.placement().holds()
                     ? lifetime.gone(null)
                     : driver.placement().notHere();
@@ -98,7 +99,7 @@ public record GroupFactory(
             return view.status(name, driver.published(), state, environment.nanoTime());
         });
         GroupHandle handle =
-                new GroupHandle(groupContext, handler, admission, loop.requests(), reads, replica, node.host());
+                new GroupHandle(groupContext, handler, slots, loop.requests(), reads, replica, node.host());
         waiting.setView(new RunningGroupView(driver, state, view, environment));
         return new LocalGroup(driver, state, handle, waiting);
     }

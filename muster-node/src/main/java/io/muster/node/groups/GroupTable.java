@@ -84,6 +84,15 @@ public final class GroupTable {
                 || (!view.isAdopted() && view.obstacle(name) == null && (known || admission.isJoining()));
     }
 
+    /** Like {@link #hasMembers}, but also true after a start, until this node has found out. */
+    public boolean mayHaveBegun(LocalGroup group) {
+        CatalogView view = admission.catalog();
+        return hasMembers(group)
+                || (view.isAdopted()
+                        ? !view.mayElect()
+                        : view.obstacle(group.handle().name()) == null);
+    }
+
     /**
      * Returns the group whose members are those of the cluster: the catalog, or until it has adopted the cluster, the
      * first other group that has had a leader.

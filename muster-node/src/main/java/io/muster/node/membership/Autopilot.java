@@ -187,8 +187,10 @@ final class Autopilot {
             long key = NodeKey.of(request.id());
             Membership.Member member = group.member(key);
             if (member == null && request.joins() && mayJoin(request, seen)) {
+                boolean votes =
+                        request.votes() && !node.peerAdmission().catalog().wasLearner(key, request.directoryId());
                 MemberInfo next = new MemberInfo(
-                        request.id(), request.address(), request.directoryId(), request.votes(), request.witness());
+                        request.id(), request.address(), request.directoryId(), votes, request.witness());
                 due.add(new Membership.Change(key, Standing.LEARNER, next.encode()));
             } else if (member != null && request.lostData()) {
                 MemberInfo logged = MemberInfo.of(member);

@@ -43,6 +43,7 @@ public final class CatalogView {
     private volatile Cluster cluster = new Cluster(Membership.NONE, null);
     private volatile @Nullable Hold hold;
     private volatile Supplier<Map<Long, Long>> removed = Map::of;
+    private volatile Supplier<Map<Long, Long>> learners = Map::of;
 
     /** Returns whether the catalog decides on the members and groups. */
     public boolean isAdopted() {
@@ -89,9 +90,15 @@ public final class CatalogView {
         return Long.valueOf(directoryId).equals(removed.get().get(key));
     }
 
-    /** Sets the source of the directory ids of the nodes that an operator has removed, by key. */
-    public void readRemovals(Supplier<Map<Long, Long>> source) {
-        removed = source;
+    /** Returns whether the node with a key and a data directory was a learner when it was removed for its silence. */
+    public boolean wasLearner(long key, long directoryId) {
+        return Long.valueOf(directoryId).equals(learners.get().get(key));
+    }
+
+    /** Sets the sources of {@link #wasRemoved} and {@link #wasLearner}, which give directory ids by key. */
+    public void readRemovals(Supplier<Map<Long, Long>> byOperator, Supplier<Map<Long, Long>> silentLearners) {
+        removed = byOperator;
+        learners = silentLearners;
     }
 
     public void publishStage(boolean isEstablished, boolean isAdopted, boolean allowsElections) {
