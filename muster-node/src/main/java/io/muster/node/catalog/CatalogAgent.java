@@ -15,6 +15,7 @@ import io.muster.node.peer.CatalogView;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.PeerAdmission;
 import io.muster.node.peer.PeerRegistry;
+import io.muster.node.state.Capture;
 import io.muster.node.storage.Generation;
 import io.muster.node.storage.GroupIds;
 import io.muster.raft.Input;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,9 @@ public final class CatalogAgent {
     private boolean confirmed;
     private boolean mayElect;
     private boolean hasBeenReady;
+
+    /** The snapshot that has the adoption, or null while none is begun. */
+    private @Nullable CompletableFuture<?> saving;
 
     /** Whether the members have told this joining node that the cluster has no catalog. */
     private boolean noneExists;
@@ -95,6 +100,9 @@ public final class CatalogAgent {
                 () -> parts.table().catalog().cluster().removed(),
                 () -> parts.table().catalog().cluster().learners());
         view.publishStage(!mayElect, false, mayElect);
+        if (parts.table().catalog().cluster().isAdoptedIn(catalog.status().term())) {
+            saving = CompletableFuture.completedFuture(true);
+        }
         publish(null, withoutQuorumAt);
     }
 
@@ -114,6 +122,9 @@ public final class CatalogAgent {
         if (!established) {
             birth.follow(now);
         }
+        if (adopted && saving == null) {
+            saving = save();
+        }
         if (confirmed) {
             created.tick(now);
             follower.tick(adopted, now);
@@ -125,6 +136,17 @@ public final class CatalogAgent {
         hastenElections();
         survey(established, adopted, now);
         publish(confirmed && adopted ? cluster : null, now);
+    }
+
+    /**
+     * Takes a snapshot of the catalog. The stored commit index lags, so after a crash the node might not know that the
+     * catalog decides. It would then vote without asking it, and not ask to join again after a removal.
+     */
+    private CompletableFuture<?> save() {
+        Capture capture = new Capture();
+        capture.at(Capture.CURRENT);
+        catalog.driver().capture(capture);
+        return capture.stored().whenComplete((_, _) -> capture.release());
     }
 
     /** Repeats the campaigns that have failed because the other voters had not confirmed the catalog. */
@@ -265,8 +287,9 @@ public final class CatalogAgent {
 
     /** The catalog may have removed a node while it was down, and admits it again as a learner. */
     private @Nullable String missingVote() {
-        if (!confirmed) {
-            return READING;
+        if (!confirmed || saving == null || !saving.isDone()) {
+            // The members that serve while their cluster gets its catalog would otherwise all be unready at once.
+            return hasBeenReady ? null : READING;
         }
         return Readiness.awaitsVote(
                         catalog.status().committed(), parts.context().self())
