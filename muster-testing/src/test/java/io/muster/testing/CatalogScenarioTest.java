@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
-import io.muster.DeploymentRejectedException;
 import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
@@ -318,16 +317,11 @@ class CatalogScenarioTest {
     }
 
     @Test
-    void anUpgradeMustKeepOneGroupThatCanAgreeOnTheCatalog() {
+    void allGroupsCanBeReplacedInTwoDeploymentsAfterAnUpgrade() {
         start(1, FormatNumber.PREVIOUS);
         assertEquals(1, add("n1", MAIN, 1));
         sim.converge();
         withAdded.addAll(FOUNDERS);
-        withMain = false;
-        String message = assertThrows(DeploymentRejectedException.class, () -> roll("n1"))
-                .getMessage();
-        assertTrue(message.contains("Keep one of them"), message);
-        withMain = true;
         roll("n1", "n2", "n3");
         assertEquals(1, add("n1", ADDED, 1));
         withMain = false;

@@ -3,9 +3,12 @@ package io.muster.cdi.compatibility;
 import static io.muster.MusterNode.DEFAULT_GROUP;
 import static io.muster.cdi.compatibility.ReleasedCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
 import io.muster.ClusterStatus;
+import io.muster.DeploymentRejectedException;
 import io.muster.MusterNode;
 import io.muster.StateMachine;
 import io.muster.cdi.Cluster;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -98,6 +102,20 @@ class OldCrashesTest {
         try (MusterNode node = builder.start()) {
             assertEquals(ADDED, node.group(ADDED).write(ADDED, TIMEOUT));
         }
+    }
+
+    @Test
+    void aMemberOfALargerClusterMustKeepOneGroupThatCanAgreeOnTheCatalog() throws IOException {
+        Archives.unpack("34d9aed3/log.zip", root);
+        MusterNode.Builder builder = MusterNode.builder()
+                .nodeId("n1")
+                .port(0)
+                .peers("n1=127.0.0.1:1,n2=127.0.0.1:2")
+                .group(ADDED, new Echo());
+        properties("n1").forEach(builder::property);
+        String message =
+                assertThrows(DeploymentRejectedException.class, builder::start).getMessage();
+        assertTrue(message.contains("Keep one of them"), message);
     }
 
     private URLClassLoader unpack(String commit) throws IOException {

@@ -384,6 +384,7 @@ class OldServicesTest {
 
     private void finish(ReleasedCluster cluster, boolean restored) throws Exception {
         node = cluster.first();
+        cluster.awaitCatalog();
         int level = Integer.parseInt(facts.getProperty("level", "1"));
         if (level >= 3) {
             level3.checkStored(cluster);

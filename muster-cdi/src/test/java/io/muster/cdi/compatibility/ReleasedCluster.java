@@ -2,6 +2,8 @@ package io.muster.cdi.compatibility;
 
 import io.muster.MusterNode;
 import io.muster.Preset;
+import io.muster.internal.NodeInternals;
+import io.muster.node.storage.GroupIds;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.testing.process.Await;
@@ -107,6 +109,16 @@ final class ReleasedCluster implements AutoCloseable {
                 () -> node.groups().stream()
                         .allMatch(group ->
                                 nodes.stream().anyMatch(each -> each.node().isLeader(group))));
+    }
+
+    /** Waits until all nodes have the catalog, which has adopted the cluster. */
+    void awaitCatalog() {
+        Await.until(
+                "the catalog decides",
+                TIMEOUT,
+                () -> nodes.stream()
+                        .allMatch(each -> GroupIds.CATALOG_NAME.equals(
+                                NodeInternals.of(each.node()).clusterGroup())));
     }
 
     @Override
