@@ -99,6 +99,12 @@ class UpgradeIT {
                 checkOrders(orders.rounds().get(), sink);
                 checkDeposits(deposits.rounds().get());
                 cluster.awaitReady();
+                Await.until(
+                        "the cluster has its catalog",
+                        TIMEOUT,
+                        () -> cluster.nodes().stream()
+                                .allMatch(node -> node.firstLine("the catalog now decides", 0)
+                                        .isPresent()));
                 checkClient(clients, sink);
             } catch (AssertionError | RuntimeException e) {
                 throw cluster.failure(clients.failure(newClients.failure(e)));

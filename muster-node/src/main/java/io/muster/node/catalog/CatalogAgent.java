@@ -18,6 +18,7 @@ import io.muster.node.peer.PeerRegistry;
 import io.muster.node.state.Capture;
 import io.muster.node.storage.Generation;
 import io.muster.node.storage.GroupIds;
+import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Input;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
@@ -143,6 +144,11 @@ public final class CatalogAgent {
      * catalog decides. It would then vote without asking it, and not ask to join again after a removal.
      */
     private CompletableFuture<?> save() {
+        PeerAdmission admission = parts.context().peerAdmission();
+        if (!admission.hasJustFounded() && !admission.isJoining()) {
+            System.getLogger(NodeLogger.NAME)
+                    .log(System.Logger.Level.INFO, "the catalog now decides the members and groups of this cluster");
+        }
         Capture capture = new Capture();
         capture.at(Capture.CURRENT);
         catalog.driver().capture(capture);
