@@ -1,6 +1,7 @@
 package io.muster.node.admin;
 
 import io.muster.ClusterStatus;
+import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.Member;
 import io.muster.MembershipException;
@@ -19,6 +20,7 @@ import io.muster.question.Asked;
 import io.muster.question.Body;
 import io.muster.question.Empty;
 import io.muster.question.Question;
+import io.muster.read.ReadOptions;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -26,7 +28,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -99,12 +103,28 @@ public final class AutomaticRemoval {
         Executor executor = task -> host.system().execute("muster-leave", task);
         // Serve even if muster.members.permanent is not set here: a rolling restart sets it on one node at a time.
         LEAVE.serve(requests, executor, id -> remove(List.of(id), 0));
-        LEAVE_SURPLUS.serve(
-                requests,
-                executor,
-                id -> parts.clusterSize() == 0 ? AdminRequest.NO_SURPLUS : remove(goingWith(id), parts.clusterSize()));
+        LEAVE_SURPLUS.serve(requests, executor, this::removeSurplus);
         PRESENT.serve(requests, any -> any);
         return this::watch;
+    }
+
+    private String removeSurplus(String id) {
+        if (parts.clusterSize() == 0) {
+            return AdminRequest.NO_SURPLUS;
+        }
+        CompletableFuture<Boolean> connected = host.system()
+                .withCallbacks(() -> parts.table()
+                        .catalogGroup()
+                        .handle()
+                        .readAsync(ReadOptions.of(Consistency.LINEARIZABLE, election), () -> true));
+        List<String> going = goingWith(id);
+        if (going.size() > 1 && connected.state() != Future.State.SUCCESS) {
+            return "node " + parts.config().node().id() + " may be cut off, and cannot tell which voters answer";
+        }
+        String refusal = remove(going, parts.clusterSize());
+        return going.size() > 1 && refusal.contains(AdminRequest.NO_SURPLUS)
+                ? "most of the other voters do not answer"
+                : refusal;
     }
 
     /**
@@ -115,6 +135,8 @@ public final class AutomaticRemoval {
     private List<String> goingWith(String leaving) {
         List<String> others = glance(parts.table().catalogGroup()).members().stream()
                 .filter(Member::voter)
+                // The longest silence comes first. A member that was never heard has -1.
+                .sorted((one, other) -> Long.compareUnsigned(other.lastContactMillis(), one.lastContactMillis()))
                 .map(Member::id)
                 .filter(id -> !id.equals(leaving))
                 .toList();

@@ -17,6 +17,7 @@ import io.muster.wire.NodeKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Computes the membership changes that a leader makes without a request.
@@ -76,6 +77,14 @@ final class Autopilot {
         addPromotionsAndAddresses(seen, due);
         readmitReplaced(seen.membership(), now, due);
         admitJoiningNodes(seen, due);
+        // The core refuses all changes if it refuses one promotion, as of a learner whose build lacks this group.
+        Predicate<Membership.Change> promotes = change -> change.standing() == Standing.VOTER
+                && !seen.membership().electorate().contains(change.key());
+        long furthest = due.stream()
+                .mapToLong(change -> promotes.test(change) ? matchOf(seen, change.key()) : Long.MAX_VALUE)
+                .max()
+                .orElse(0);
+        due.removeIf(promotes.and(change -> matchOf(seen, change.key()) < furthest));
         List<Membership.Change> all = completed(seen.membership(), due);
         if (due.isEmpty() && !all.isEmpty() && !isWorthAnEntry(seen.membership(), all, now)) {
             return List.of();
@@ -112,6 +121,14 @@ final class Autopilot {
                         member.key(), ready ? Standing.VOTER : member.standing(), named.encode()));
             }
         }
+    }
+
+    private static long matchOf(Status seen, long key) {
+        return seen.peers().stream()
+                .filter(peer -> peer.peer() == key)
+                .mapToLong(Status.PeerStatus::match)
+                .findFirst()
+                .orElse(0);
     }
 
     private static boolean holdsLog(Status seen, long key) {

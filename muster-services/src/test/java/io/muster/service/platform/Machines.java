@@ -251,6 +251,14 @@ final class Machines implements AutoCloseable {
             sim.partition(id);
             healAt = steps + random.nextInt(random.nextInt(4) == 0 ? 300 : 40);
         }
+        // A liveness probe restarts a node that halts because it has missed a retirement.
+        for (String id : live.stream()
+                .filter(each -> steps % 20 == 0 && String.valueOf(reason(each)).contains("MUSTER-0210"))
+                .toList()) {
+            note(id + " has halted, and is restarted");
+            sim.crash(id);
+            sim.restart(id);
+        }
         open.removeIf(call -> {
             if (call.answer.state() == Future.State.SUCCESS) {
                 acknowledged.computeIfAbsent(call.group, _ -> new TreeSet<>()).add(call.number);
