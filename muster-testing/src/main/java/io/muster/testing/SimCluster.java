@@ -246,13 +246,10 @@ public final class SimCluster {
      * clearFilters()} on the network. The messages of the catalog pass.
      */
     public void drop(Predicate<Message> dropped) {
-        dropWithCatalog(message -> message.group() != GroupIds.CATALOG && dropped.test(message));
-    }
-
-    private void dropWithCatalog(Predicate<Message> dropped) {
+        Predicate<Message> ofOthers = message -> message.group() != GroupIds.CATALOG && dropped.test(message);
         world.network()
                 .filter((from, to, frame) -> !Frames.isMessage(frame)
-                        || !dropped.test(Frames.message(
+                        || !ofOthers.test(Frames.message(
                                 frame, world.node(from).key(), world.node(to).key(), Long.MAX_VALUE / 4)));
     }
 
@@ -262,7 +259,7 @@ public final class SimCluster {
      * @param candidate the only node that can be elected
      */
     public void onlyCandidate(SimNode candidate) {
-        dropWithCatalog(message -> message instanceof Message.Vote && message.from() != candidate.key());
+        drop(message -> message instanceof Message.Vote && message.from() != candidate.key());
     }
 
     /**

@@ -254,7 +254,11 @@ public final class AutomaticRemoval {
             long now = host.nanoTime();
             boolean quorum = parts.table().commonGroups().stream()
                     .anyMatch(group -> parts.view().quorum(group.driver().published(), now));
-            reachedAt = quorum ? now : reachedAt;
+            boolean mayElect = !first.status()
+                    .membership()
+                    .electorate()
+                    .blockedBy(key -> !parts.context().alive(key));
+            reachedAt = quorum || mayElect ? now : reachedAt;
             if (deadline - now <= 0 || now - reachedAt > LEADERLESS_TIMEOUTS * election.toNanos()) {
                 LOG.log(
                         Level.WARNING,
@@ -270,7 +274,11 @@ public final class AutomaticRemoval {
                     .toList();
             try {
                 if (quorum && !helpers.isEmpty()) {
-                    problem = ask(helpers.get(attempt % helpers.size()), self, Duration.ofNanos(deadline - now));
+                    problem = ask(
+                            helpers.get(attempt % helpers.size()),
+                            self,
+                            Duration.ofNanos(Math.min(
+                                    deadline - now, ATTEMPT.plus(election).toNanos())));
                 }
                 if (problem.isEmpty() || problem.contains(AdminRequest.NO_SURPLUS)) {
                     break;

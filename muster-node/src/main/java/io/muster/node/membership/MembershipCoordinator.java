@@ -24,6 +24,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -259,10 +261,37 @@ public final class MembershipCoordinator {
                 && BirthMark.of(status.get().membership()) != null) {
             answer.accept(new MembershipException(
                     MembershipException.Reason.PENDING, "the members are creating their catalog: try again"));
+        } else if (losesQuorum(changes)) {
+            answer.accept(impossible("most of the remaining voters do not answer, so the change could never complete."
+                    + " Remove those first"));
         } else {
             asked.put(++requests, answer);
             replica.accept(new Input.MembershipAsked(requests, changes));
         }
+    }
+
+    /**
+     * Returns whether the changes take the vote of a running member, and leave no running majority. The core checks
+     * that too, but a new leader takes all members for reachable at first.
+     */
+    private boolean losesQuorum(List<Membership.Change> changes) {
+        Set<Long> voters =
+                new TreeSet<>(status.get().membership().electorate().voters().keys());
+        boolean takesVote = false;
+        for (Membership.Change change : changes) {
+            if (change.standing() == Standing.VOTER) {
+                voters.add(change.key());
+            } else if (voters.remove(change.key())) {
+                takesVote |= node.alive(change.key());
+            }
+        }
+        return takesVote
+                && !voters.isEmpty()
+                && 2
+                                * voters.stream()
+                                        .filter(key -> key == node.self() || (node.connected(key) && node.alive(key)))
+                                        .count()
+                        <= voters.size();
     }
 
     private static MembershipException impossible(String why) {

@@ -183,6 +183,10 @@ final class PlatformRun implements AutoCloseable {
                 old.stream().map(id -> launch(id, build, List.of())).toList();
         boolean ready = fresh.stream().allMatch(this::isReady);
         retire(ready ? old : fresh, true);
+        if (!ready) {
+            // A machine that stops just as it gets its vote does not know that it must leave.
+            awaitMargin();
+        }
         coverage.accept("several together");
         return ready;
     }

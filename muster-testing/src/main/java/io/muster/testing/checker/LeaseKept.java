@@ -37,7 +37,7 @@ final class LeaseKept extends Checker {
      */
     private static final class Clock {
         private boolean ticked;
-        private boolean beganEmpty;
+        private boolean restarted;
         private long now;
         private long boundUntil = Long.MIN_VALUE;
         private long term;
@@ -67,7 +67,7 @@ final class LeaseKept extends Checker {
         byKey.put(node.key(), clock);
         clock.term = node.journal().durableState().term();
         clock.vote = node.journal().durableState().votedFor();
-        clock.beganEmpty = node.journal().durable().last() == 0;
+        clock.restarted = clock.term > 0;
     }
 
     @Override
@@ -76,9 +76,8 @@ final class LeaseKept extends Checker {
         if (input instanceof Input.Tick tick) {
             Clock clock = clocks.of(node);
             clock.now = tick.now();
-            if (!clock.ticked && clock.term > 0 && !clock.beganEmpty) {
-                // A restarted node may have made a lease promise just before it stopped. An empty replica also starts
-                // again, for the checkers, when it enters the generation of its group.
+            if (!clock.ticked && clock.restarted) {
+                // A restarted node may have made a lease promise just before it stopped.
                 clock.boundUntil = clock.now + timing(node).bindingTicks();
             }
             clock.ticked = true;
