@@ -190,6 +190,8 @@ final class NodeRuntime implements RunningNode {
                 + parts.config().shutdownTimeout().toNanos();
         // Draining ends early to leave time for the threads, which must end before the directory is unlocked.
         long drained = deadline - (long) (parts.config().shutdownTimeout().toNanos() * (1 - DRAIN));
+        // A deployment that only retires a group may be stopped as soon as it has started.
+        await(this::awaitsRetirement, drained);
         health.stopping();
         parts.releases().stop();
         if (health.failure() == null) {
@@ -220,6 +222,14 @@ final class NodeRuntime implements RunningNode {
         health.stopped();
         parts.groups().values().forEach(localGroup -> localGroup.watches().close(health.refusal(null)));
         LOG.log(Level.INFO, () -> "node " + id() + " has stopped");
+    }
+
+    private boolean awaitsRetirement() {
+        return parts.context().peerAdmission().catalog().isRetiring()
+                && !status(parts.table().primary())
+                        .membership()
+                        .electorate()
+                        .blockedBy(key -> !parts.context().alive(key));
     }
 
     private void publishStopping() {

@@ -311,6 +311,7 @@ public final class CatalogAgent {
                         .filter(name -> obstacle(report -> report.retired().contains(GroupIds.idOf(name)), now) == null)
                         .findFirst()
                         .orElse(null);
+        view.publishRetiring(retired != null);
         if (retired != null) {
             return "group '" + retired + "' is about to be retired";
         }

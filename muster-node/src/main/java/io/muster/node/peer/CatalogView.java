@@ -38,6 +38,7 @@ public final class CatalogView {
 
     private volatile boolean adopted;
     private volatile boolean established;
+    private volatile boolean retiring;
     private volatile boolean mayElect = true;
     private volatile Map<String, Pending> pending = Map.of();
     private volatile Cluster cluster = new Cluster(Membership.NONE, null);
@@ -75,6 +76,15 @@ public final class CatalogView {
     public @Nullable String obstacle(String group) {
         Pending waiting = pending(group);
         return waiting == null ? null : waiting.obstacle;
+    }
+
+    /** Returns whether this node's build retires a group, and that is only a matter of time. */
+    public boolean isRetiring() {
+        return retiring;
+    }
+
+    public void publishRetiring(boolean soon) {
+        retiring = soon;
     }
 
     public Cluster cluster() {
