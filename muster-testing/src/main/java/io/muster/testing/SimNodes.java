@@ -30,6 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,6 +181,16 @@ public final class SimNodes implements AutoCloseable {
         Map<String, String> keys = new TreeMap<>(properties);
         keys.putAll(ofNode.apply(id));
         keys.putAll(recovery.keys());
+        if (initialVoters == 1 && machine(id).index() == 0) {
+            // A restore waits for all listed nodes, and a client would never answer.
+            keys.put(
+                    "muster.peers",
+                    ids().stream()
+                            .filter(each -> each.equals(id)
+                                    || !"client".equals(ofNode.apply(each).get("muster.role")))
+                            .map(each -> each + "=" + each + ":9993")
+                            .collect(Collectors.joining(",")));
+        }
         MusterNode node =
                 PlainMachine.start(world, machine(id), recovery.isForced() ? 0 : initialVoters, keys, groups.apply(id));
         started.put(ClientIds.nameOf(id), node);

@@ -29,16 +29,19 @@ public final class PlainMachine {
             Map<String, String> properties,
             Map<String, CommandHandler> groups) {
         Map<String, String> keys = MachineKeys.of(world, node, properties);
+        String members = properties.getOrDefault("muster.peers", MachineKeys.peers(world.nodes()));
         if (world.asksPeers() && properties.containsKey("muster.peers")) {
             keys.put("muster.peers", properties.get("muster.peers"));
         } else if ("client".equals(keys.get("muster.role"))) {
             // The id must follow from the seed.
             keys.put("muster.node.id", node.name() + "~" + node.incarnation());
-        } else if (node.index() >= initialVoters
-                || (initialVoters == 1 && world.nodes().size() > 1)) {
-            if (node.index() < initialVoters && node.incarnation() == 0) {
+        } else if (node.index() >= initialVoters) {
+            keys.put("muster.bootstrap.join", "true");
+        } else if (initialVoters == 1 && members.contains(",")) {
+            if (node.incarnation() == 0) {
                 formAlone(node, keys, groups.keySet());
             }
+            keys.put("muster.peers", members);
             keys.put("muster.bootstrap.join", "true");
         } else {
             keys.put("muster.peers", MachineKeys.peers(world.nodes().subList(0, initialVoters)));
