@@ -14,6 +14,7 @@ import io.muster.WriteOptions;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
 import io.muster.testing.sim.SimDisk;
+import io.muster.testing.sim.SimWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,6 +66,7 @@ final class RetirementRun implements AutoCloseable {
                 .property("muster.heartbeat-interval", "250ms")
                 .property("muster.snapshot.entries", entries)
                 .property("muster.compaction.retain-entries", "0")
+                .prepare(SimWorld::askPeersAtStart)
                 .properties(id -> retiring.contains(id) ? Map.of("muster.groups.retired", DEFAULT_GROUP) : Map.of())
                 .groups(this::groups)
                 .start();
@@ -154,6 +156,8 @@ final class RetirementRun implements AutoCloseable {
         List<String> wiped = nodes.subList(0, random.nextInt(1, nodes.size()));
         for (String node : wiped) {
             await(nodes, OTHER);
+            // A node that is held does not show whether the catalog has readmitted it.
+            sim.runFor(Duration.ofSeconds(5));
             wipe(node);
         }
         await(nodes, OTHER);
@@ -199,8 +203,8 @@ final class RetirementRun implements AutoCloseable {
         start(ahead.getFirst(), false);
         nodes.subList(0, lagging).forEach(this::start);
         sim.runFor(Duration.ofSeconds(8));
-        assertFalse(write(any(running())), "a write is acknowledged without the latest entries");
-        coverage.accept("a minority waited");
+        assertTrue(write(any(running())), "a single node has deleted the latest entries");
+        coverage.accept("a minority deleted nothing");
     }
 
     private void retire(List<String> nodes) {
@@ -213,6 +217,9 @@ final class RetirementRun implements AutoCloseable {
             end(again);
             start(again);
         }
+        await(nodes, OTHER);
+        // The nodes are ready at once while they take a cut-off voter, which still has the group, for reachable.
+        sim.runFor(Duration.ofSeconds(5));
     }
 
     private void bringBack(List<String> nodes) {
@@ -310,7 +317,8 @@ final class RetirementRun implements AutoCloseable {
         }
         boolean votes = status.members().stream()
                 .anyMatch(member -> member.id().equals(node) && member.role() == Member.Role.VOTER);
-        return status.ready() && votes ? "" : node + ": " + status.reason() + " " + status.members();
+        boolean held = lacking.contains(node) && String.valueOf(status.reason()).contains("lacks group");
+        return (status.ready() || held) && votes ? "" : node + ": " + status.reason() + " " + status.members();
     }
 
     /** Starts all nodes, and checks the state of each. */

@@ -255,6 +255,8 @@ class PlacementTest {
                     "4",
                     "muster.placement.grace",
                     "15s",
+                    "muster.autopilot.min-voters",
+                    "5",
                     "muster.snapshot.entries",
                     "100")) {
                 SimNodes sim = cluster.sim;
