@@ -7,6 +7,7 @@ import jakarta.inject.Inject;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 
 @Path("/door")
 @ApplicationScoped
@@ -15,7 +16,7 @@ public class DoorResource {
     Locks locks;
 
     @POST
-    public String open() throws InterruptedException {
+    public String open() throws InterruptedException, TimeoutException {
         try (Held held = locks.lock("door").acquire(Duration.ofSeconds(5))) {
             return "" + held.token();
         }
