@@ -76,7 +76,10 @@ public final class ConfigReader {
                 node,
                 peers,
                 new MusterConfig.Membership(
-                        joins(node.id()), !hasRole("learner") && !hasRole("client"), witness(), autopilot(timing)),
+                        joins(node.id(), peers),
+                        !hasRole("learner") && !hasRole("client"),
+                        witness(),
+                        autopilot(timing)),
                 leadership(),
                 timing,
                 new MusterConfig.Replication(
@@ -222,7 +225,7 @@ public final class ConfigReader {
         if (raw == null && peers.single()) {
             return ConfigText.validId(id) ? id : "localhost";
         }
-        boolean unlisted = !joins(id)
+        boolean unlisted = !joins(id, peers)
                 && !peers.list().isEmpty()
                 && peers.list().stream()
                         .allMatch(peer -> peer.id() != null && !peer.id().equals(id));
@@ -311,8 +314,9 @@ public final class ConfigReader {
                 values.duration(ClusterKeys.CLOCK_MAX_DRIFT));
     }
 
-    private boolean joins(String id) {
+    private boolean joins(String id, MusterConfig.Peers peers) {
         boolean temporary = !hasRole("client")
+                && (values.raw(ClusterKeys.NODE_ID) != null || !peers.single())
                 && PermanentMembers.parse(values.explicit(ClusterKeys.MEMBERS_PERMANENT))
                         .excludes(id);
         return temporary || values.choice(ClusterKeys.BOOTSTRAP_JOIN).equals("true");
