@@ -29,7 +29,8 @@ import java.util.Set;
  *     {@link io.muster.spi.CommandHandler#commands}); empty if not reported, as in the response to a probe
  * @param clockMillis its time of day, or 0 if it does not accept {@link DirectCall.Clock}
  * @param traits what it knows of its cluster's origin
- * @param groupTerms in the response to a probe: the terms of its groups that are beyond their first generation, by id
+ * @param groupTerms in the response to a probe: the terms of its catalog and of its groups that are beyond their
+ *     first generation, by id, if they have had a leader
  * @param places the id of the group in which its build keeps each bean or state machine, by the hash of its name
  * @param groups in a probe and its response: a hash of the names of its build's groups, or 0 if not reported
  */

@@ -52,14 +52,16 @@ public final class GenerationChanges {
     }
 
     /**
-     * Returns the terms of the static groups that have had a leader beyond their first generation, by id. A member that
-     * starts asks for them, and so need not halt. The latest come first if there are too many.
+     * Returns the terms of the catalog and of the static groups beyond their first generation, by id, if they have had a
+     * leader. A member that starts asks for them, and so need not halt. The latest come first if there are too many.
      */
     public static Map<Integer, Long> established(GroupTable table) {
         return table.staticGroups().values().stream()
                 .filter(group -> Generation.isEstablished(group.status().last())
-                        && Generation.compare(group.status().term(), 0) > 0)
-                .sorted(Comparator.comparingLong(group -> -group.status().term()))
+                        && (group.isCatalog()
+                                || Generation.compare(group.status().term(), 0) > 0))
+                .sorted(Comparator.comparingLong(group ->
+                        group.isCatalog() ? Long.MIN_VALUE : -group.status().term()))
                 .limit(HandshakeInfo.ESTABLISHED_MAX)
                 .collect(Collectors.toMap(
                         group -> group.driver().id(), group -> group.status().term()));

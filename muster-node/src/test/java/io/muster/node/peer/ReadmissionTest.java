@@ -166,6 +166,38 @@ class ReadmissionTest extends WithCluster {
     }
 
     @Test
+    void twoInMemoryNodesThatRestartTogetherGetTheStateOfTheThird() {
+        cluster = Cluster.of(directory, 3).with("muster.data.dir", "memory:");
+        cluster.startFirst(3);
+        cluster.leader().write("one");
+        cluster.moreGroups(List.of("accounts"));
+        for (int i = 0; i < 3; i++) {
+            cluster.stop(i);
+            cluster.start(i);
+            awaitBack(i, 1);
+        }
+        awaitAccounts();
+        cluster.stop(0);
+        cluster.stop(1);
+
+        cluster.start(0);
+        cluster.start(1);
+
+        awaitAccounts();
+        awaitBack(0, 1);
+        awaitBack(1, 1);
+    }
+
+    private void awaitAccounts() {
+        for (Cluster.Member each : cluster.running()) {
+            Await.until(
+                    "the added group has a leader",
+                    () -> each.node().status("accounts").ready()
+                            && each.node().status("accounts").leaderId() != null);
+        }
+    }
+
+    @Test
     void twoInMemoryNodesKeepTheStateWhenOneRestarts() {
         cluster = Cluster.of(directory, 2).with("muster.data.dir", "memory:");
         cluster.start(0);
