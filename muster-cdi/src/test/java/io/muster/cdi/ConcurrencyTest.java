@@ -23,6 +23,10 @@ class ConcurrencyTest {
     private static final int WRITERS = 4;
     private static final int WRITES = 250;
 
+    /** The readers cause collections, which can outlast the timeouts of the preset in a JVM that tests share. */
+    private static final Map<String, String> PATIENT =
+            Map.of("muster.read.timeout", "30s", "muster.write.timeout", "30s");
+
     @Replicated
     public static class Pairs {
         private final Map<String, Integer> left = new HashMap<>();
@@ -49,7 +53,7 @@ class ConcurrencyTest {
     @Test
     @DeterminismReviewed("MUSTER-1134: the readers clear their copies on purpose")
     void readsAndAppliesNeverRaceOnAHashMap() throws Exception {
-        try (Container container = Container.of(Pairs.class);
+        try (Container container = Container.with(PATIENT, Pairs.class);
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             Pairs pairs = container.get(Pairs.class);
             // A local read does not wait for the log to be replayed; a write does.

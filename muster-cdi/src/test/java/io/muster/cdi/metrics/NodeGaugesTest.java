@@ -327,11 +327,12 @@ class NodeGaugesTest {
             int before = tenants.collectionsOnThisThread();
             page.gauges().values().forEach(Gauge::getValue);
             assertEquals(before + 1, tenants.collectionsOnThisThread());
-            assertEquals(
-                    1,
-                    page.counters()
-                            .get(new MetricID("muster_raft_proposals_total", new Tag("outcome", "applied")))
-                            .getCount());
+            // The catalog's own writes count too, and may still be under way.
+            long applied = page.counters()
+                    .get(new MetricID("muster_raft_proposals_total", new Tag("outcome", "applied")))
+                    .getCount();
+            assertTrue(applied >= 1
+                    && applied <= tenants.metrics().get("muster_raft_proposals_total{outcome=\"applied\"}"));
             assertTrue(
                     page.gauges().keySet().stream().noneMatch(id -> id.getName().endsWith("_total")));
         }
