@@ -2,11 +2,14 @@ package io.muster.node.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.ApplyContext;
 import io.muster.Consistency;
 import io.muster.DataDirectory;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.StateMachine;
 import io.muster.WriteOptions;
 import io.muster.log.FileDevice;
 import io.muster.node.fixture.Await;
@@ -158,14 +161,66 @@ class SupersededLogsTest {
         assertEquals(old, read(2));
     }
 
-    private long storedTerm(int member) {
-        NodeStorage storage = NodeStorage.open(
+    /** The previous release could retire the catalog, and a node that had missed that marked its log. */
+    @Test
+    void aSupersededCatalogTakesItsCreatedGroupsAside() {
+        voters = 1;
+        try (MusterNode node = withKinds(data(0))) {
+            node.administration().createGroup("tenant", "sum", Cluster.TIMEOUT).write(5, Cluster.TIMEOUT);
+        }
+        NodeStorage storage = open(0);
+        long term = storage.restored(GroupIds.CATALOG).hardState().term();
+        SupersededLogs.mark(storage.log(), GroupIds.CATALOG, Generation.successorTerm(term));
+        storage.log().force();
+        storage.close();
+
+        storage = open(0);
+        Set<Integer> left = storage.log().groups();
+        storage.close();
+
+        assertTrue(left.stream().noneMatch(id -> id < 0), left::toString);
+        Path aside = data(0).resolve("superseded-1");
+        DataDirectory.at(aside).unsafeNewCluster("n0 goes on alone");
+        try (MusterNode node = withKinds(aside)) {
+            Await.until("the group runs", () -> node.groups().contains("tenant"));
+            assertEquals(6, node.group("tenant").<Integer>write(1, Cluster.TIMEOUT));
+        }
+    }
+
+    static final class Sum implements StateMachine<Integer, Integer> {
+        private int sum;
+
+        @Override
+        public Integer apply(Integer number, ApplyContext context) {
+            sum += number;
+            return sum;
+        }
+    }
+
+    private static MusterNode withKinds(Path data) {
+        return MusterNode.builder()
+                .nodeId("n0")
+                .port(0)
+                .dataDirectory(data)
+                .property("muster.preset", "testing")
+                .property("muster.log.segment-size", "64KiB")
+                .property("muster.limits.command-size", "1KiB")
+                .kind("sum", Sum::new)
+                .start();
+    }
+
+    private NodeStorage open(int member) {
+        return NodeStorage.open(
                 config(member, data(member), false),
                 NodeStorage.Origin.joining(ClusterId.UNKNOWN),
                 List.of(GroupIds.idOf("other")),
                 Set.of(),
                 NodeEnvironment.REAL,
                 Storage.STANDARD);
+    }
+
+    private long storedTerm(int member) {
+        NodeStorage storage = open(member);
         try {
             return storage.restored(GroupIds.idOf(GROUP)).hardState().term();
         } finally {
