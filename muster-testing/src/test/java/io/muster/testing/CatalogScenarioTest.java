@@ -275,6 +275,52 @@ class CatalogScenarioTest {
     }
 
     @Test
+    void aMachineThatWaitsBesideADeadVoterMayBeKilled() {
+        start();
+        sim.crash("n2");
+        sim.restart("n4");
+        sim.runFor(Duration.ofSeconds(5));
+        assertTrue(reason("n4").matches("MUSTER-0659 .*\\[n2].*"), reason("n4"));
+
+        sim.crash("n4");
+
+        assertEquals(1, add("n1", MAIN, 1));
+        roll("n5");
+        sim.crash("n5");
+        assertEquals(2, add("n1", MAIN, 1));
+    }
+
+    @Test
+    void removingADeadVoterReleasesTheMachineThatWaitsBesideIt() {
+        keys.put("muster.autopilot.dead-after", "never");
+        start();
+        sim.crash("n2");
+        sim.restart("n4");
+        sim.runFor(SILENCE);
+
+        sim.node("n1").administration().remove("n2", TIMEOUT);
+
+        awaitReady("n4");
+        assertVoters("n1", "n3", "n4");
+    }
+
+    @Test
+    void machinesAreReplacedForTheUpgradeByRemovingTheOldOnes() {
+        start(1, FormatNumber.PREVIOUS);
+        assertEquals(1, add("n1", MAIN, 1));
+        for (List<String> step : List.of(List.of("n4", "n3"), List.of("n5", "n2"))) {
+            roll(step.getFirst());
+            sim.stop(step.getLast());
+            sim.node("n1").administration().remove(step.getLast(), TIMEOUT);
+        }
+        withAdded.addAll(List.of("n1", "n4", "n5"));
+        roll("n1", "n4", "n5");
+
+        assertEquals(List.of(2, 1), List.of(add("n5", MAIN, 1), add("n5", ADDED, 1)));
+        assertVoters("n1", "n4", "n5");
+    }
+
+    @Test
     void aGroupBeginsWithTheLastVoterAndIsRetiredByTheLast() {
         start();
         withAdded.addAll(List.of("n1", "n2"));
@@ -314,6 +360,7 @@ class CatalogScenarioTest {
         sim.restart("n4");
         sim.runFor(SILENCE);
         assertTrue(reason("n4").contains("lacks group 'added'"), reason("n4"));
+        assertVoters("n1", "n2", "n3");
     }
 
     @Test

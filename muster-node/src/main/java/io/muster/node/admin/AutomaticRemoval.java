@@ -14,12 +14,14 @@ import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.membership.AdminRequest;
+import io.muster.node.membership.MemberAlignment;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.question.Asked;
 import io.muster.question.Body;
 import io.muster.question.Empty;
 import io.muster.question.Question;
+import io.muster.raft.Membership;
 import io.muster.read.ReadOptions;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
@@ -33,6 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -194,6 +197,13 @@ public final class AutomaticRemoval {
                         .distinct()
                         .toList();
         silentSince.keySet().retainAll(silent);
+        parts.context()
+                .peerAdmission()
+                .catalog()
+                .publishOverdue(silentSince.entrySet().stream()
+                        .filter(each -> now - each.getValue() >= limit)
+                        .map(each -> NodeKey.of(each.getKey()))
+                        .collect(Collectors.toSet()));
         boolean leads =
                 parts.view().leadingTerm(primary, now) > 0 && !parts.health().isStopping();
         for (String id : silent) {
@@ -210,11 +220,12 @@ public final class AutomaticRemoval {
         }
     }
 
-    /** A learner costs no quorum, so it may keep its shards for the grace period of the placement. */
+    /** A member without a vote costs no quorum, so it may keep its shards for the grace period of the placement. */
     private boolean awaitsPlacement(String id) {
         long key = NodeKey.of(id);
+        Membership.Member member = parts.table().primary().status().membership().member(key);
         return !permanent.excludes(id)
-                && !parts.table().primary().status().membership().electorate().contains(key)
+                && (member == null || !MemberAlignment.votes(member))
                 && parts.table().staticGroups().values().stream()
                         .map(group -> group.driver().placement())
                         .anyMatch(shard ->

@@ -2,6 +2,7 @@ package io.muster.node.catalog;
 
 import io.muster.Requests;
 import io.muster.codes.NodeCodes;
+import io.muster.config.PermanentMembers;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.client.Readiness;
 import io.muster.node.components.NodeComponents;
@@ -55,6 +56,7 @@ public final class CatalogAgent {
     private final MemberFollower follower;
     private final RolloutHold hold;
     private final CatalogRead confirmation;
+    private final boolean hasPermanentMembers;
     private boolean confirmed;
     private boolean mayElect;
     private boolean hasBeenReady;
@@ -94,6 +96,7 @@ public final class CatalogAgent {
         this.follower = new MemberFollower(parts);
         this.hold = new RolloutHold(parts);
         this.confirmation = new CatalogRead(parts);
+        this.hasPermanentMembers = !PermanentMembers.of(parts.config()).ids().isEmpty();
         this.withoutQuorumAt = parts.environment().nanoTime();
         this.mayElect = !Generation.isEstablished(catalog.status().last());
         parts.table().catalog().begin(catalog.state()::members);
@@ -136,6 +139,12 @@ public final class CatalogAgent {
         }
         hastenElections();
         survey(established, adopted, now);
+        // With permanent members, a learner is promoted once it has caught up.
+        view.publishVotes(
+                adopted && !hasPermanentMembers
+                        ? new CatalogView.Votes(
+                                catalog.status().committed().electorate().voters(), leader.candidates(survey.reports()))
+                        : null);
         publish(confirmed && adopted ? cluster : null, now);
     }
 
@@ -170,7 +179,7 @@ public final class CatalogAgent {
         boolean decides = leader.mayDecide();
         boolean needed = adopted
                 ? groups.awaitsBegin()
-                        || (decides && leader.hasSurplus())
+                        || (decides && (leader.hasSurplus() || leader.hasWaitingLearner()))
                         || ((decides || !hasBeenReady) && retiring().findAny().isPresent())
                 : (decides || (!established && birth.mayPropose())) && awaitedMember() == null;
         boolean joins =

@@ -8,6 +8,7 @@ import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.StaticGroup;
 import io.muster.node.membership.MemberAlignment;
+import io.muster.node.peer.CatalogView;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.storage.Generation;
 import io.muster.node.storage.GroupIds;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -69,6 +71,26 @@ final class CatalogLeader {
         return voters().size() > cluster().size()
                 && parts.config().membership().autopilot().minVoters() == 0
                 && PermanentMembers.of(parts.config()).ids().isEmpty();
+    }
+
+    /** Returns whether a learner that this node reaches is to become a voter. */
+    boolean hasWaitingLearner() {
+        return catalog.status().membership().members().stream()
+                .anyMatch(member -> member.standing() == Membership.Standing.LEARNER
+                        && MemberAlignment.votes(member)
+                        && parts.context().alive(member.key()));
+    }
+
+    /** Returns the {@link CatalogView.Votes#candidates}. A new member whose build lacks a group is never ready. */
+    Map<Long, Boolean> candidates(Map<Long, MemberReport> reports) {
+        return reports.entrySet().stream()
+                .filter(each -> !each.getValue().joining()
+                        || cluster().groups().values().stream()
+                                .noneMatch(group -> group.state() == StaticGroup.State.ACTIVE
+                                        && !each.getValue().groups().contains(group.id())
+                                        && !each.getValue().retired().contains(group.id())))
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().joining()));
     }
 
     /** Records the groups that exist, and the size. {@code reports} has those of all members. */

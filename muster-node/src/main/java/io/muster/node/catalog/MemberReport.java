@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  *
  * @param settled whether it is not quarantined, and none of its groups may ask for the previous build
  * @param marked whether one of its groups has a valid {@code BirthMark}
+ * @param joining whether it has not been ready with its data directory yet
  * @param groups the ids of the static groups of its build
  * @param retired the ids of the groups in its {@code muster.groups.retired}
  * @param peers the ids or addresses in its {@code muster.peers}
@@ -23,6 +24,7 @@ record MemberReport(
         long directoryId,
         boolean settled,
         boolean marked,
+        boolean joining,
         Set<Integer> groups,
         Set<Integer> retired,
         List<String> peers,
@@ -35,6 +37,7 @@ record MemberReport(
         out.integer(directoryId);
         out.bool(settled);
         out.bool(marked);
+        out.bool(joining);
         write(out, groups, id -> out.integer(id));
         write(out, retired, id -> out.integer(id));
         write(out, peers, out::string);
@@ -57,6 +60,7 @@ record MemberReport(
         Supplier<Integer> number = () -> in.integer(0, Integer.MAX_VALUE);
         return new MemberReport(
                 in.integer(),
+                in.bool(),
                 in.bool(),
                 in.bool(),
                 Set.copyOf(read(in, number)),

@@ -54,6 +54,7 @@ final class MemberSurvey {
                         && !parts.context().previousBuild().mayReturn(),
                 parts.table().commonGroups().stream()
                         .anyMatch(group -> BirthMark.of(group.status().membership()) != null),
+                admission.isJoining(),
                 groups.stream().map(group -> group.driver().id()).collect(Collectors.toSet()),
                 parts.config().storage().retired().stream().map(GroupIds::idOf).collect(Collectors.toSet()),
                 PeerList.names(parts.config()),

@@ -80,9 +80,10 @@ final class RolloutHold {
 
     private @Nullable String ofGroup(LocalGroup group) {
         Membership members = group.status().committed();
-        return Readiness.awaitsVote(members, parts.context().self())
+        String margin = ofVoters(members);
+        return margin == null && Readiness.awaitsVote(members, parts.context().self())
                 ? "has not given this node its vote yet"
-                : ofVoters(members);
+                : margin;
     }
 
     private @Nullable String ofShard(LocalGroup shard, long now) {
@@ -114,6 +115,6 @@ final class RolloutHold {
         return voters.size() < FAULT_TOLERANT_VOTERS || voters.size() - silent.size() > voters.majority()
                 ? null
                 : "cannot lose another voter, because this node does not reach " + silent
-                        + ". A surplus voter is removed after muster.autopilot.dead-after. Start or remove any other";
+                        + ". Start or remove that voter if this lasts longer than muster.autopilot.dead-after";
     }
 }

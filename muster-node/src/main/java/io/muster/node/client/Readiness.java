@@ -52,6 +52,9 @@ public final class Readiness {
         }
     }
 
+    private static final Reason NO_VOTE =
+            new Reason(NodeCodes.NOT_READY, "this node is catching up, and has no vote yet");
+
     private final NodeContext context;
     private final MusterConfig.Health config;
     private final NodeHealth health;
@@ -77,7 +80,7 @@ public final class Readiness {
         CatalogView.Hold hold = context.peerAdmission().catalog().hold();
         boolean held = hold != null
                 && config.readiness() != MusterConfig.Readiness.MEMBER
-                && (reason == null || (hold.lasting() && ofNode() == null));
+                && (reason == null || reason.equals(NO_VOTE) || (hold.lasting() && ofNode() == null));
         return hold != null && held ? Reason.of(hold.reason()) : reason;
     }
 
@@ -127,7 +130,7 @@ public final class Readiness {
         }
         if (config.readiness() != MusterConfig.Readiness.MEMBER
                 && awaitsVote(seen.status().committed(), context.self())) {
-            return new Reason(NodeCodes.NOT_READY, "this node is catching up, and has no vote yet");
+            return NO_VOTE;
         }
         reason = ofStop(state, divergence);
         if (reason != null) {

@@ -58,8 +58,11 @@ public final class ReplicaPlacement {
         if (config.client() || (group.id() > 0 && GroupIds.isPlaced(group.name(), config))) {
             placed = true;
             coordinator.admitWhile(() -> false);
-        } else if (group.id() != GroupIds.CATALOG) {
+        } else if (group.id() == GroupIds.CATALOG) {
+            coordinator.promoteBy(() -> group.node().peerAdmission().catalog().promotionsInCatalog());
+        } else {
             coordinator.admitWhile(() -> !group.node().peerAdmission().catalog().isAdopted());
+            coordinator.promoteBy(() -> group.node().peerAdmission().catalog().promotionsInGroups());
         }
         if (config.client()) {
             holds = false;

@@ -7,6 +7,7 @@ import io.muster.node.peer.JoinRequests;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.peer.PromotionPolicy;
 import io.muster.node.telemetry.NodeLogger;
 import io.muster.raft.Membership;
 import io.muster.raft.Membership.Standing;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the membership changes that a leader makes without a request.
@@ -42,6 +45,7 @@ final class Autopilot {
     // Whether due() must look for changes again even if the configuration and the peers are unchanged.
     private boolean pending;
     private BooleanSupplier admits = () -> true;
+    private Supplier<@Nullable PromotionPolicy> promotions = () -> null;
     private boolean warned;
     // The time until which the leader waits for all members to report the ids of their data directories. After this
     // time, the leader appends a configuration entry with the ids that it has received so far.
@@ -80,6 +84,7 @@ final class Autopilot {
         // The core refuses all changes if it refuses one promotion, as of a learner whose build lacks this group.
         Predicate<Membership.Change> promotes = change -> change.standing() == Standing.VOTER
                 && !seen.membership().electorate().contains(change.key());
+        keepMargin(seen.membership(), promotes, due);
         long furthest = due.stream()
                 .mapToLong(change -> promotes.test(change) ? matchOf(seen, change.key()) : Long.MAX_VALUE)
                 .max()
@@ -94,6 +99,22 @@ final class Autopilot {
             known = Membership.NONE;
         }
         return all;
+    }
+
+    /** Drops the promotions that the catalog does not allow yet, or adds the demotion that they need. */
+    private void keepMargin(Membership group, Predicate<Membership.Change> promotes, List<Membership.Change> due) {
+        PromotionPolicy policy = promotions.get();
+        if (policy == null) {
+            return;
+        }
+        due.removeIf(promotes.and(change -> !policy.eligible().test(change.key())));
+        PromotionMargin.keep(group, due.stream().filter(promotes).toList(), policy, node::alive)
+                .ifPresentOrElse(
+                        demotions -> demotions.stream()
+                                .filter(demotion -> due.stream().noneMatch(change -> change.key() == demotion.key()))
+                                .forEach(due::add),
+                        () -> due.removeIf(
+                                promotes.and(change -> policy.needsMargin().test(change.key()))));
     }
 
     /**
@@ -306,5 +327,10 @@ final class Autopilot {
     /** Lets this group admit joining nodes only while a condition holds. */
     void admitWhile(BooleanSupplier condition) {
         admits = condition;
+    }
+
+    /** Sets the source of the policy for promotions. Without a policy, a learner is promoted once it has caught up. */
+    void promoteBy(Supplier<@Nullable PromotionPolicy> policy) {
+        promotions = policy;
     }
 }

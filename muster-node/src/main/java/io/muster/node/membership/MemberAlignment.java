@@ -23,7 +23,7 @@ public final class MemberAlignment {
             Membership.Member present = group.member(wanted.key());
             MemberInfo info = present == null ? MemberInfo.of(wanted).withBackupId(0) : MemberInfo.of(present);
             if (present == null || present.standing() != Standing.VOTER) {
-                promotes |= votes(wanted) && alive.test(wanted.key());
+                promotes |= wanted.standing() == Standing.VOTER && alive.test(wanted.key());
                 if (present == null || votes(present) != votes(wanted)) {
                     changes.add(learner(wanted.key(), info.withPromotion(votes(wanted))));
                 }

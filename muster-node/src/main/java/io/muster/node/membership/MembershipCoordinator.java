@@ -10,6 +10,7 @@ import io.muster.node.call.RefusalCode;
 import io.muster.node.call.RefusalMapper;
 import io.muster.node.call.RemoteCall;
 import io.muster.node.peer.NodePorts;
+import io.muster.node.peer.PromotionPolicy;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Input;
 import io.muster.raft.Membership;
@@ -104,6 +105,11 @@ public final class MembershipCoordinator {
     /** Lets this group admit joining nodes only while a condition holds. */
     public void admitWhile(BooleanSupplier condition) {
         autopilot.admitWhile(condition);
+    }
+
+    /** Sets the source of this group's policy for promotions, which gives null while there is none. */
+    public void promoteBy(Supplier<@Nullable PromotionPolicy> policy) {
+        autopilot.promoteBy(policy);
     }
 
     /** Proposes changes that this node has computed as the leader. They are dropped if another change is under way. */

@@ -1,7 +1,9 @@
 package io.muster.node.peer;
 
 import io.muster.raft.Membership;
+import io.muster.raft.quorum.VoterSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,15 @@ public final class CatalogView {
      */
     public record Hold(String reason, boolean lasting) {}
 
+    /**
+     * The members that may vote, by key.
+     *
+     * @param voters the committed voters of the catalog
+     * @param candidates the members that may get a vote, each with whether it has never been ready. Only the
+     *     catalog's leader knows them
+     */
+    public record Votes(VoterSet voters, Map<Long, Boolean> candidates) {}
+
     private volatile boolean adopted;
     private volatile boolean established;
     private volatile boolean retiring;
@@ -43,6 +54,8 @@ public final class CatalogView {
     private volatile Map<String, Pending> pending = Map.of();
     private volatile Cluster cluster = new Cluster(Membership.NONE, null);
     private volatile @Nullable Hold hold;
+    private volatile @Nullable Votes votes;
+    private volatile Set<Long> overdue = Set.of();
     private volatile Supplier<Map<Long, Long>> removed = Map::of;
     private volatile Supplier<Map<Long, Long>> learners = Map::of;
 
@@ -95,6 +108,25 @@ public final class CatalogView {
         return hold;
     }
 
+    /** Returns the catalog's own policy for promotions, or null if it has none. */
+    public @Nullable PromotionPolicy promotionsInCatalog() {
+        Votes known = votes;
+        return known == null
+                ? null
+                : new PromotionPolicy(
+                        known.candidates::containsKey,
+                        key -> known.candidates.getOrDefault(key, true),
+                        overdue::contains);
+    }
+
+    /** Returns the policy of the groups that follow the catalog, or null if they have none. */
+    public @Nullable PromotionPolicy promotionsInGroups() {
+        Votes known = votes;
+        return known == null
+                ? null
+                : new PromotionPolicy(known.voters::contains, _ -> false, key -> !known.voters.contains(key));
+    }
+
     /** Returns whether an operator has removed the node with a key and a data directory. */
     public boolean wasRemoved(long key, long directoryId) {
         return Long.valueOf(directoryId).equals(removed.get().get(key));
@@ -127,5 +159,14 @@ public final class CatalogView {
 
     public void publishHold(@Nullable Hold next) {
         hold = next;
+    }
+
+    public void publishVotes(@Nullable Votes next) {
+        votes = next;
+    }
+
+    /** Sets the keys of the members that have been silent for {@code muster.autopilot.dead-after}. */
+    public void publishOverdue(Set<Long> keys) {
+        overdue = keys;
     }
 }

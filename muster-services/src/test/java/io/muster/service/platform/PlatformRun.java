@@ -166,10 +166,12 @@ final class PlatformRun implements AutoCloseable {
                 coverage.accept("stop first");
             }
             default -> {
+                if (random.nextInt(4) == 0) {
+                    abandonLaunch(id, build);
+                }
                 next = launch(id, build, List.of(id));
                 boolean ready = isReady(next);
-                // A held machine has its vote, so its kill needs the margin of a readiness too.
-                retire(List.of(ready ? id : next), random.nextBoolean() || (!ready && spent));
+                retire(List.of(ready ? id : next), random.nextBoolean());
                 coverage.accept("launch first");
                 return ready;
             }
@@ -177,16 +179,27 @@ final class PlatformRun implements AutoCloseable {
         return isReady(next);
     }
 
+    /** Launches a machine, and kills it if it is held at the end of a short grace period. */
+    private void abandonLaunch(String replaced, Build build) {
+        if (!spent || machines.partitions) {
+            return;
+        }
+        String id = launch(replaced, build, List.of());
+        machines.await(Duration.ofSeconds(random.nextInt(1, 5)), () -> machines.reason(id) == null);
+        boolean held = String.valueOf(machines.reason(id)).contains("cannot lose another voter");
+        if (!held) {
+            isReady(id);
+        }
+        retire(List.of(id), !held);
+        coverage.accept(held ? "a held machine that is killed" : "a launch that is taken back");
+    }
+
     private boolean replaceTogether(Build build) {
         List<String> old = List.copyOf(machines.live);
         List<String> fresh =
                 old.stream().map(id -> launch(id, build, List.of())).toList();
         boolean ready = fresh.stream().allMatch(this::isReady);
-        retire(ready ? old : fresh, true);
-        if (!ready) {
-            // A machine that stops just as it gets its vote does not know that it must leave.
-            awaitMargin();
-        }
+        retire(ready ? old : fresh, ready || random.nextBoolean());
         coverage.accept("several together");
         return ready;
     }
