@@ -70,6 +70,7 @@
     <picocli.version>4.7.7</picocli.version>
     <h2-mvstore.version>2.6.260</h2-mvstore.version>
     <postgresql.version>42.7.15</postgresql.version>
+    <hikari.version>7.1.0</hikari.version>
     <narayana.version>7.3.3.Final</narayana.version>
     <jboss-transaction-spi.version>9.0.0.Final</jboss-transaction-spi.version>
     <temporal.version>1.42.0</temporal.version>

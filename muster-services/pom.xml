@@ -17,7 +17,6 @@
   <properties>
     <module.name>io.muster.service</module.name>
     <agroal.version>3.3</agroal.version>
-    <hikari.version>7.1.0</hikari.version>
     <mariadb.version>4.0.0</mariadb.version>
     <mysql.version>26.10.0</mysql.version>
   </properties>

@@ -20,6 +20,7 @@ public final class DeploymentWarnings {
     public static final String EAGER_WRITE = "MUSTER-1151";
     public static final String TRANSIENT_NOT_COPIED = "MUSTER-1152";
     public static final String ENQUEUE_IN_TRANSACTION = "MUSTER-1160";
+    public static final String WRITE_BESIDE_SQL = "MUSTER-1163";
     public static final String EXCEPTION_NOT_WHOLE = "MUSTER-1204";
     public static final String RECORD_READS_CLOCK = "MUSTER-1209";
     public static final String NOT_ANALYZED = "MUSTER-1415";

@@ -138,6 +138,8 @@ public final class ServiceCodes {
     public static final String ROW_IN_DOUBT = "MUSTER-0925";
     public static final String CALL_IN_TRANSACTION = "MUSTER-0926";
     public static final String ROW_UNREADABLE = "MUSTER-0927";
+    public static final String SECOND_DATA_SOURCE = "MUSTER-0928";
+    public static final String WRITE_JOB_IN_DOUBT = "MUSTER-0929";
 
     // Topics
     public static final String OTHER_MESSAGE_TYPE = "MUSTER-0945";

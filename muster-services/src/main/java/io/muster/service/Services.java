@@ -32,6 +32,7 @@ import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.internal.sql.CurrentTransaction;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.JdbcSteps;
+import io.muster.service.internal.sql.TransactionGuard;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.job.Jobs;
 import io.muster.service.job.StoredSchedules;
@@ -114,7 +115,7 @@ public final class Services implements AutoCloseable {
         this.database = new Database(config);
         this.sql = new JdbcSteps(ServiceKeys.externalName(config), database);
         this.closedWorkflows = new ClosedStore(config);
-        contexts.useTransactions(database::inTransaction);
+        contexts.use(new TransactionGuard(database));
         stalls.waiting().builds().checks().add(StartChecks.Kind.HEAP, () -> HeapKeeper.tooSmall(node()));
         for (Service service : services) {
             modules.computeIfAbsent(service, this::create);

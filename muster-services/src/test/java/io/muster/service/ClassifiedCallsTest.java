@@ -17,7 +17,9 @@ import io.muster.service.collection.ReplicatedRef;
 import io.muster.service.collection.ReplicatedSet;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.StoredMessage;
+import io.muster.service.internal.sql.Database;
 import io.muster.service.job.StoredSchedule;
+import io.muster.service.lock.ThreadTransactions;
 import io.muster.service.queue.QueueLimits;
 import io.muster.service.queue.Rate;
 import io.muster.service.topic.ProducerOptions;
@@ -36,16 +38,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each public call of a service takes the key of its request, is refused under one, or does not count as a write. */
+/**
+ * Each public call of a service takes the key of its request, is refused under one, or does not count as a write. Each
+ * write either starts work, which a transaction refuses, or runs there.
+ */
 @Tag("slow")
 class ClassifiedCallsTest extends KeyedFixture {
     private static final Duration DAY = Duration.ofDays(1);
@@ -85,6 +92,24 @@ class ClassifiedCallsTest extends KeyedFixture {
             WorkflowHandle created join poll runId
             """;
 
+    /** The calls that start work, which a transaction refuses. */
+    private static final String START_WORK = """
+        Jobs enqueue; JobType enqueue enqueueAll reschedule; Workflows execute signalWithStart start startAll
+        WorkflowExecution request signal; EntityRef tell; Entities tellAll; DurableTopic publish publishAll
+        """;
+
+    /** The other calls that change something. They take effect at once in a transaction, unless they use its rows. */
+    private static final String RUN_IN_TRANSACTIONS = """
+        ReplicatedCollections *; ReplicatedCounter *; ReplicatedList *; ReplicatedMap *; ReplicatedMultimap *
+        ReplicatedOnce *; ReplicatedPriorityQueue *; ReplicatedQueue *; ReplicatedRef *; ReplicatedSet *; IdSequence *
+        ClusterBarrier *; ClusterLatch *; ClusterLock *; RateLimiter *; TransientTopic *; TopicProducer *
+        OutboxWriter *; Outbox drop retry; DurableTopic retain; Topics delete deleteConsumer seek
+        EntityRef call client key; Entities cancel get; ClusterEntities deleteState drop requeue; JobType cancel
+        Workflows applyToAll applyToPage; WorkflowExecution cancel delete restart resume retry retryAnew terminate
+        StoredSchedules backfill cancelBackfill delete pause put reschedule resume
+        Queues delete pause resetLimits resume setLimits; ClusterSchedules delete pause resume trigger
+        """;
+
     private final List<Example> examples = new ArrayList<>();
     private final StoredSchedule daily = StoredSchedule.cron("0 0 * * *", ZoneOffset.UTC);
     private String node = "n1";
@@ -112,10 +137,7 @@ class ClassifiedCallsTest extends KeyedFixture {
         otherServices();
         Set<String> known = new TreeSet<>();
         examples.forEach(example -> known.add(example.method()));
-        for (String entry : NO_WRITES.split("[;\\n]\\s*", 0)) {
-            String[] words = entry.split(" ", 0);
-            Stream.of(words).skip(1).forEach(word -> known.add(words[0] + "." + word));
-        }
+        known.addAll(names(NO_WRITES));
         Set<String> unclassified = new TreeSet<>();
         List<Class<?>> types = interfaces();
         for (Class<?> type : types) {
@@ -132,6 +154,15 @@ class ClassifiedCallsTest extends KeyedFixture {
         }
         assertTrue(types.contains(ReplicatedQueue.Delivery.class));
         assertEquals(Set.of(), unclassified);
+    }
+
+    private static Set<String> names(String table) {
+        Set<String> names = new TreeSet<>();
+        for (String entry : table.split("[;\\n]\\s*", 0)) {
+            String[] words = entry.split(" ", 0);
+            Stream.of(words).skip(1).forEach(word -> names.add(words[0] + "." + word));
+        }
+        return names;
     }
 
     private static List<Class<?>> interfaces() throws Exception {
@@ -162,6 +193,57 @@ class ClassifiedCallsTest extends KeyedFixture {
 
     @Test
     void theCallsOfOtherServicesBehaveAsClassified() throws Exception {
+        prepareOtherServices();
+        check(() -> run(1));
+    }
+
+    @Test
+    void eachCallIsClassifiedForATransaction() throws Exception {
+        prepareOtherServices();
+        collections();
+        ThreadTransactions.install(on());
+        on().unwrap(Database.class).assumeExists();
+        for (Example example : examples) {
+            String name = example.method().replaceAll("/.*", "");
+            boolean starts = names(START_WORK).contains(name);
+            assertTrue(
+                    starts
+                            || !Collections.disjoint(
+                                    names(RUN_IN_TRANSACTIONS), List.of(name, name.replaceAll("[.].*", ".*"))),
+                    name + " is not classified");
+            if (!starts && example.role() == Role.REFUSED) {
+                // These examples are not made to succeed, and some would wait for a day.
+                continue;
+            }
+            fill();
+            run(1);
+            String before = state();
+            String outcome;
+            try (var _ = ThreadTransactions.open()) {
+                outcome = outcome(example);
+            } catch (IllegalArgumentException | IllegalStateException | TimeoutException other) {
+                outcome = other.toString();
+            }
+            assertEquals(starts, outcome.startsWith("MUSTER-0926"), example.method() + ": " + outcome);
+            run(1);
+            assertTrue(!starts || before.equals(state()), example.method());
+        }
+    }
+
+    @Test
+    void anApplicationWithoutADatabaseMayStartWorkInATransaction() {
+        start(Map.of());
+        ThreadTransactions.install(on());
+
+        try (var _ = ThreadTransactions.open()) {
+            job(node).enqueue("sent");
+        }
+
+        run(1);
+        assertEquals(List.of("sent"), effects);
+    }
+
+    private void prepareOtherServices() {
         start(Map.of());
         fill();
         delayed = account(node).after(DAY).tell(Account::deposit);
@@ -171,7 +253,6 @@ class ClassifiedCallsTest extends KeyedFixture {
         reader.close();
         producer = news().producer(ProducerOptions.DEFAULT);
         otherServices();
-        check(() -> run(1));
     }
 
     /** Runs each example. A write is repeated on another node after {@code between}, and must change nothing. */

@@ -5,6 +5,7 @@ import io.muster.MusterNode;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Unreadable;
+import io.muster.service.internal.sql.ParkingCause;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Fault;
@@ -100,7 +101,7 @@ final class ActivityHost implements DynamicActivity {
                 case SqlSteps.Stalled stalled ->
                     throw ApplicationFailure.newFailure(
                             "the database, for activity '" + name + "': " + stalled.reason(), STALLED);
-                case SqlSteps.Foreign foreign -> throw new IllegalStateException(foreign.reason());
+                case SqlSteps.Parked parked -> attempt.parking(parked.reason()).array();
                 case SqlSteps.Fenced _ -> throw new IllegalStateException("a step without a token was fenced");
             };
         } catch (InterruptedException e) {
@@ -128,7 +129,7 @@ final class ActivityHost implements DynamicActivity {
                 if (stopping || !admitted.complete(true)) {
                     return new SqlSteps.Stalled("the attempt has not begun");
                 }
-                return attempt.sql ? withSql(attempt, row) : plain(attempt);
+                return attempt.sql ? withSql(attempt, row) : ParkingCause.watch(() -> plain(attempt));
             }
         } catch (InterruptedException | RuntimeException | Error e) {
             // An SQL step may have committed, and only its repetition can tell.
@@ -212,21 +213,24 @@ final class ActivityHost implements DynamicActivity {
     private SqlSteps.Result withSql(RunningAttempt attempt, String row) {
         SqlSteps.Step step =
                 new SqlSteps.Step(SQL_SHARD, 0, row, attempt.timeout(), null, attempt.type.transactional(), null);
-        SqlSteps.Result result = sql.run(step, () -> attempt.type.secrets(attempt.call.arguments()), connection -> {
-            Bytes value = attempt.type.attempt(
-                    attempt.call.arguments(), attempt.context().with(connection));
-            if (attempt.givenUp()) {
-                throw new InterruptedException("the attempt was given up");
-            }
-            return attempt.success(value);
-        });
-        if (result instanceof SqlSteps.Failed failed) {
+        SqlSteps.Result result = ParkingCause.watch(() ->
+                sql.run(step, () -> attempt.type.secrets(attempt.call.arguments()), connection -> {
+                    Bytes value = attempt.type.attempt(
+                            attempt.call.arguments(), attempt.context().with(connection));
+                    if (attempt.givenUp()) {
+                        throw new InterruptedException("the attempt was given up");
+                    }
+                    return attempt.success(value);
+                }));
+        SqlSteps.Step seal = new SqlSteps.Step(SQL_SHARD, 0, row, SEAL_TIMEOUT, null, false, null);
+        if (result instanceof SqlSteps.Parked parked) {
+            result = sql.run(seal, _ -> attempt.parking(parked.reason()));
+        } else if (result instanceof SqlSteps.Failed failed) {
             // A repetition of the attempt decides its outcome.
             if (stopping || attempt.givenUp()) {
                 return failed;
             }
             attempt.report(failed.cause());
-            SqlSteps.Step seal = new SqlSteps.Step(SQL_SHARD, 0, row, SEAL_TIMEOUT, null, false, null);
             result = sql.run(seal, _ -> attempt.failure(failed.cause()));
         }
         return result instanceof SqlSteps.Failed unsealed

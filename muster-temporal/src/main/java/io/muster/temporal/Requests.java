@@ -56,7 +56,7 @@ final class Requests {
                         .build())
                 .build();
         int number = step.attempts + 1;
-        step.begun = step.attempts == step.forgiven ? Step.now() : step.begun;
+        step.begun = step.attempts == step.forgiven + step.parked ? Step.now() : step.begun;
         var inherited = new Stored.Inherited(
                 Duration.between(step.begun, Step.now()).toMillis(),
                 step.checkpoint,
@@ -65,7 +65,7 @@ final class Requests {
                 origin.stepKey(step.slot),
                 key,
                 number,
-                number - step.forgiven,
+                number - step.forgiven - step.parked,
                 step.arguments,
                 type.checksArguments() ? RecordedArguments.of(caller, step.arguments) : null,
                 inherited.equals(Stored.Inherited.NONE) ? null : inherited));

@@ -3,6 +3,7 @@ package io.muster.temporal;
 import io.muster.Host;
 import io.muster.codec.view.Secrets;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
 import io.muster.service.internal.stalls.OverloadWait;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
@@ -118,5 +119,12 @@ final class RunningAttempt implements Attempt.Checkpoints {
         long retryAfter = retryAfter(cause).map(Duration::toMillis).orElse(-1L);
         Fault fault = type.fault(cause).masking(type.secrets(call.arguments()));
         return Bytes.of(Stored.encode(new Stored.Outcome(Bytes.EMPTY, fault, retryAfter, call.recorded(), checkpoint)));
+    }
+
+    /** Returns the outcome that parks the run. To a worker of the previous release, it is a very long back-off. */
+    Bytes parking(String reason) {
+        Fault fault = new Fault(Step.PARKED, Names.shown(reason, Fault.TEXT_MAX));
+        long back = Duration.ofDays(3650).toMillis();
+        return Bytes.of(Stored.encode(new Stored.Outcome(Bytes.EMPTY, fault, back, call.recorded(), checkpoint)));
     }
 }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One step of a run, in memory. A replay of Temporal's history builds it again. */
 final class Step {
+    /** The type of the fault of an attempt that parks its run. */
+    static final String PARKED = "parked";
+
     final int slot;
     final HistoryEntry.Kind kind;
     final String name;
@@ -57,6 +60,9 @@ final class Step {
     /** The attempts before the latest resumption, which do not count against the retries. */
     int forgiven;
 
+    /** The attempts after those that have parked the run, which do not count either. */
+    int parked;
+
     /** Whether an attempt may be running, so that the step must not be cancelled. */
     boolean attempting;
 
@@ -83,6 +89,11 @@ final class Step {
 
     boolean inBackOff() {
         return outcome == HistoryEntry.Outcome.RETRYING && !attempting;
+    }
+
+    /** Returns whether the step waits for a resumption. */
+    boolean isParked() {
+        return inBackOff() && fault != null && fault.type().equals(PARKED);
     }
 
     /** Asks Temporal for something, in a scope that only {@link #cancelRequest} cancels. */

@@ -295,7 +295,10 @@ final class TemporalSteps implements Steps {
             advance(step);
             if (!step.done()) {
                 boolean busy = open.values().stream().anyMatch(each -> each.attempting);
-                updateMemo(busy ? WorkflowState.RUNNING : WorkflowState.WAITING, waitingFor(step), failure(), null);
+                WorkflowState state = open.values().stream().anyMatch(Step::isParked)
+                        ? WorkflowState.PARKED
+                        : busy ? WorkflowState.RUNNING : WorkflowState.WAITING;
+                updateMemo(state, waitingFor(step), failure(), null);
                 awaitUpdate(step);
             }
         }
@@ -307,8 +310,16 @@ final class TemporalSteps implements Steps {
                 || (step.kind == Kind.SIGNAL && mailbox.has(step.name))
                 || open.values().stream().anyMatch(Step::answered);
         do {
-            tasks.block(() -> update.getAsBoolean() || cancellations.arrived());
+            int resumptions = mailbox.resumptions();
+            tasks.block(() -> update.getAsBoolean() || cancellations.arrived() || mailbox.resumptions() > resumptions);
             cancellations.admit();
+            List<Step> parked = open.values().stream().filter(Step::isParked).toList();
+            if (mailbox.resumptions() > resumptions
+                    && !parked.isEmpty()
+                    && tasks.decide("resume-" + resumptions, true)) {
+                // The end of its timer starts the next attempt.
+                parked.forEach(Step::cancelRequest);
+            }
         } while (!update.getAsBoolean());
     }
 
@@ -368,6 +379,7 @@ final class TemporalSteps implements Steps {
 
     private void answered(Step step, Stored.Outcome answer) {
         if (step.inBackOff()) {
+            step.parked += step.isParked() ? 1 : 0;
             requests.attempt(step);
             return;
         }
@@ -427,6 +439,7 @@ final class TemporalSteps implements Steps {
         tasks.block(() -> mailbox.resumptions() > before);
         Step step = steps.get(parked.retry());
         step.forgiven = step.attempts;
+        step.parked = 0;
         open.put(step.slot, step);
         move(step, Outcome.RETRYING, Bytes.EMPTY);
         step.withdrawn = false;

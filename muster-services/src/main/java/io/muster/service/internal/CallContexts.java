@@ -1,6 +1,8 @@
 package io.muster.service.internal;
 
 import io.muster.codes.ServiceCodes;
+import io.muster.service.internal.sql.Database;
+import io.muster.service.internal.sql.TransactionGuard;
 import io.muster.spi.ContextCarrier;
 import io.muster.spi.Tracer;
 import java.lang.System.Logger.Level;
@@ -9,13 +11,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link ContextCarrier}s of one node, and the trace parent that travels with their values. Thread-safe. */
@@ -30,10 +29,9 @@ public final class CallContexts {
 
     private final List<ContextCarrier> carriers = new CopyOnWriteArrayList<>();
 
-    private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private final WorkGate gate = new WorkGate();
     private volatile @Nullable Scope scope;
-    private volatile BooleanSupplier inTransaction = () -> false;
+    private volatile TransactionGuard guard = new TransactionGuard(new Database());
     private volatile @Nullable PendingStarts pendingStarts;
     private volatile @Nullable PendingStarts writeBacklogs;
 
@@ -125,25 +123,14 @@ public final class CallContexts {
         return tracer.start(values.get(TRACE_PARENT), values.get(TRACE_STATE), trace, name, attributes);
     }
 
-    /** Sets the test of whether the calling thread has an active JTA transaction. */
-    public void useTransactions(BooleanSupplier active) {
-        inTransaction = active;
+    /** Sets the guard of the calls that start work. */
+    public void use(TransactionGuard next) {
+        guard = next;
     }
 
-    /**
-     * Warns, once for each kind of call, if a call is made inside a JTA transaction, because it takes effect regardless
-     * of the commit.
-     */
-    public void noteDirectCall(String kind) {
-        if (!warned.contains(kind) && inTransaction.getAsBoolean() && warned.add(kind)) {
-            Driver.LOG.log(
-                    Level.WARNING,
-                    ServiceCodes.CALL_IN_TRANSACTION + " a direct " + kind
-                            + " inside a transaction takes effect before the commit, and also"
-                            + " after a rollback: inject io.muster.service.outbox.Outbox and call its " + kind
-                            + ". This node reports only the first such call",
-                    new IllegalStateException("the call was made here"));
-        }
+    /** Returns the guard that each call which starts work must pass. */
+    public TransactionGuard transactions() {
+        return guard;
     }
 
     /** Sets the container's scope for carriers and for registered code, such as a request context. */

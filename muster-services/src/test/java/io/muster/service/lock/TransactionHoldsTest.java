@@ -12,13 +12,11 @@ import io.muster.ServiceException;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Driver;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.JdbcSteps;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.lock.internal.LockService;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +24,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.StreamHandler;
 import java.util.stream.Stream;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -198,37 +192,17 @@ class TransactionHoldsTest {
     }
 
     @Test
-    void anInnerTransactionGetsAClosedHoldWithOneWarning() {
-        List<String> warnings = new ArrayList<>();
-        Handler handler = new StreamHandler() {
-            @Override
-            public synchronized void publish(LogRecord line) {
-                if (line.getMessage().startsWith("MUSTER-0815")) {
-                    warnings.add(line.getMessage());
-                }
-            }
-        };
-        Logger logger = Logger.getLogger(Driver.LOG.getName());
-        logger.addHandler(handler);
-        try {
-            inTransaction(() -> {
-                long token = use(lock);
-                use(lock);
-                assertEquals(List.of(), warnings);
-                inTransaction(() -> assertEquals(token, use(lock)));
-                inTransaction(() -> assertEquals(token, use(lock)));
-                assertTrue(isHeld());
-            });
-            assertEquals(1, warnings.size());
-        } finally {
-            logger.removeHandler(handler);
-        }
-    }
-
-    @Test
-    void aThreadThatHasSuspendedItsTransactionGetsItsClosedHold() {
+    void aClosedHoldIsRefusedOutsideItsTransaction() {
         inTransaction(() -> {
-            assertEquals(use(lock), ThreadTransactions.in(null, () -> use(lock)));
+            long token = use(lock);
+
+            inTransaction(() -> assertEquals(
+                    "MUSTER-0815",
+                    assertThrows(ServiceException.class, () -> use(lock)).code()));
+            assertThrows(ServiceException.class, () -> ThreadTransactions.in(null, () -> use(lock)));
+            inTransaction(() -> use(locks.lock("another name")));
+
+            assertEquals(token, use(lock));
             assertTrue(isHeld());
         });
     }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.ServiceException;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.Transactions;
-import io.muster.service.outbox.internal.OutboxClient;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -15,9 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,13 +33,17 @@ class OutboxInJtaTest extends OutboxFixture {
             }
 
             @Override
+            public Object key() {
+                return enlisted.get();
+            }
+
+            @Override
             public void afterCompletion(Consumer<Boolean> committed) {
                 listeners
                         .computeIfAbsent(enlisted.get(), first -> new ArrayList<>())
                         .add(committed);
             }
         });
-        ((OutboxClient) services().outbox()).useTransactionKeys(enlisted::get);
     }
 
     private void end(Connection transaction, boolean commit) throws SQLException {
@@ -92,51 +92,6 @@ class OutboxInJtaTest extends OutboxFixture {
         enlisted.remove();
         assertTrue(message.contains("a data source that takes part in JTA"), message);
         assertEquals(0, rows());
-    }
-
-    private void callDirectly(String key) {
-        services().workflows().start(Collect.class, key, key).signal("item", "end", null);
-        services().jobs().enqueue(Mailer::send, key);
-        inbox().tell(inbox -> inbox.add(key));
-    }
-
-    @Test
-    void aDirectCallInATransactionWorksAndWarnsOnceForEachKind() throws SQLException {
-        List<String> warnings = new ArrayList<>();
-        Handler handler = new Handler() {
-            @Override
-            public void publish(LogRecord line) {
-                if (line.getMessage().contains("io.muster.service.outbox.Outbox")) {
-                    warnings.add(line.getMessage().split(" ", -1)[3]);
-                }
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        };
-        Logger log = Logger.getLogger("io.muster.service");
-        log.addHandler(handler);
-        try {
-            callDirectly("a");
-            enlisted.set(connection);
-            services().outbox().start(Collect.class, "relayed", "x");
-            end(connection, true);
-            pass(0.5);
-            assertEquals(List.of(), warnings);
-            enlisted.set(connection);
-            callDirectly("b");
-            callDirectly("c");
-            pass(0.5);
-        } finally {
-            enlisted.remove();
-            log.removeHandler(handler);
-        }
-
-        assertEquals(List.of("start", "signal", "enqueue", "tell"), warnings);
-        assertEquals(List.of("a", "b", "c"), told);
     }
 
     @Test

@@ -45,7 +45,7 @@ final class BulkTell {
     /** Stores the tells, and returns the ids of their messages. */
     List<String> send(List<StoredTell> tells) {
         WorkflowThread.forbid("an entity");
-        service.contexts().noteDirectCall("tell");
+        service.contexts().transactions().check("tellAll");
         int windowMax = Math.max(1, service.shards().node().config().limits().queue() / 4);
         for (StoredTell tell : tells) {
             // A second tell to one entity waits for the first, because writes in flight have no defined order.

@@ -208,8 +208,8 @@ final class Delivery implements Activation.Job {
             if (result instanceof SqlSteps.Failed failed) {
                 return threw(failed.cause());
             }
-            if (result instanceof SqlSteps.Foreign foreign) {
-                return InboxCommand.Failed.dead(message.id(), foreign.reason());
+            if (result instanceof SqlSteps.Parked parked) {
+                return InboxCommand.Failed.dead(message.id(), parked.reason());
             }
             worker.count(entity, "stalled");
             leader.node().host().sleep(Driver.IDLE);

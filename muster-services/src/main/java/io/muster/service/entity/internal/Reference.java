@@ -194,9 +194,9 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
             throws Throwable {
         RpcMethod method = recorded.method();
         EntityRun turn = EntityRun.current();
-        // Warns of a tell inside a JTA transaction, unless a persisted method commits the tell with its result.
+        // A persisted method commits such a tell with its result.
         if (tell && !(method.rpc().persisted() && given == null && turn != null && turn.message() != null)) {
-            service.contexts().noteDirectCall("tell");
+            service.contexts().transactions().check("tell");
         }
         if (!tell || !method.rpc().persisted()) {
             service.contexts().gate().beforeWait();

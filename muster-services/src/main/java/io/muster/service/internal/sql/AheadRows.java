@@ -52,10 +52,10 @@ final class AheadRows {
      * Returns why a step of this owner must not run, or null. The step is refused if the list has another run of the
      * same owner. The listed run itself may continue, because it finds its own rows and does not repeat their SQL.
      */
-    SqlSteps.@Nullable Foreign refusal(StepOwner owner) throws SQLException {
+    SqlSteps.@Nullable Parked refusal(StepOwner owner) throws SQLException {
         for (AheadList.Entry entry : query(SELECT + "step = ?", key(owner.id()))) {
             if (!entry.owner().run().equals(owner.run())) {
-                return new SqlSteps.Foreign(ServiceCodes.SQL_OF_LOST_EXECUTION
+                return new SqlSteps.Parked(ServiceCodes.SQL_OF_LOST_EXECUTION
                         + " another execution with this key has committed SQL at "
                         + entry.committed() + ", and a recovery of the cluster has lost that. This step has not run."
                         + " To keep only the earlier SQL, terminate this execution. To run the step, call 'muster"

@@ -33,6 +33,11 @@ public final class CurrentTransaction {
         }
     }
 
+    /** Returns whether the calling thread runs an SQL step outside of JTA. */
+    static boolean isInStep() {
+        return STEP.current() != null;
+    }
+
     /** Returns an object that identifies the transaction, or null if there is none. */
     public @Nullable Object key() {
         try {
@@ -49,14 +54,16 @@ public final class CurrentTransaction {
     /**
      * Runs a listener once the transaction has committed or rolled back.
      *
+     * @param committing runs before a commit of JTA
      * @return false if the transaction takes no listener, because it has begun to end or can only roll back
      */
-    public boolean afterCompletion(Runnable listener) {
+    public boolean afterCompletion(Runnable committing, Runnable listener) {
         if (key() instanceof Step step) {
             return step.listeners.add(listener);
         }
         try {
             if (container.get().active()) {
+                container.get().beforeCommit(committing);
                 container.get().afterCompletion(_ -> listener.run());
                 return true;
             }

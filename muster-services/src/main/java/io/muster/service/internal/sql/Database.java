@@ -14,9 +14,17 @@ public final class Database {
     /** The name of the property that determines whether Muster creates its tables. */
     static final String CREATE_TABLES = ServiceKeys.SQL_CREATE_TABLES.name();
 
+    /** The cause and the remedy in the messages about a data source that does not join transactions. */
+    public static final String OUTSIDE_JTA =
+            "the connections of Muster's data source do not share a JTA transaction. Set muster.sql.data-source to the JTA data source of the persistence unit";
+
     private final boolean createsTables;
     private volatile @Nullable DataSource source;
     private volatile Transactions transactions = Transactions.NONE;
+    private volatile boolean assumed;
+    private volatile @Nullable Probed probed;
+
+    private record Probed(DataSource source, boolean joins) {}
 
     /** Creates a database that has no data source yet, and that creates missing tables. */
     public Database() {
@@ -55,6 +63,34 @@ public final class Database {
         }
     }
 
+    /**
+     * Returns whether the connections of the data source join JTA transactions. The first call asks the database.
+     *
+     * @throws SQLException if the database does not answer
+     */
+    @SuppressWarnings("ReferenceEquality") // a data source has no other identity
+    public boolean joinsTransactions() throws SQLException {
+        DataSource current = source;
+        if (current == null || !hasTransactions()) {
+            return false;
+        }
+        Probed known = probed;
+        if (known == null || known.source != current) {
+            known = new Probed(current, TransactionProbe.joins(current, this));
+            probed = known;
+        }
+        return known.joins;
+    }
+
+    /** Records that the application has a database, also if Muster does not use it. */
+    public void assumeExists() {
+        assumed = true;
+    }
+
+    boolean exists() {
+        return assumed || source != null;
+    }
+
     /** Returns whether Muster may create tables and indexes. */
     public boolean createsTables() {
         return createsTables;
@@ -68,6 +104,7 @@ public final class Database {
     /** Sets the container's transactions. */
     public void use(Transactions next) {
         transactions = next;
+        probed = null;
     }
 
     /** Returns the data source, or null. */

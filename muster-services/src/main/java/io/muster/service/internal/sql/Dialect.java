@@ -29,6 +29,9 @@ public sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect
     /** Returns {@code postgresql}, {@code mysql} or {@code h2}, which is also the directory of the DDL resources. */
     String name();
 
+    /** Returns the number of the connection's session in the database. */
+    long session(Connection connection) throws SQLException;
+
     /** Returns whether a table exists. The call leaves an open transaction usable. */
     boolean hasTable(Connection connection, String table) throws SQLException;
 

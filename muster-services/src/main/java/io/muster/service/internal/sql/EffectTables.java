@@ -138,11 +138,6 @@ final class EffectTables {
         }
     }
 
-    /** Returns whether another connection sees the uncommitted row of a step, and so shares its transaction. */
-    static boolean sees(Connection other, String key) throws SQLException {
-        return Statements.number(other, "select count(*) from muster_effect where step = ?", key) == 1;
-    }
-
     /**
      * Stores the outcome in the row that this transaction has inserted.
      *

@@ -11,6 +11,11 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
+    public long session(Connection connection) throws SQLException {
+        return Statements.number(connection, "select session_id()");
+    }
+
+    @Override
     public boolean hasTable(Connection connection, String table) throws SQLException {
         // H2 has three SQL states for a missing table, and all start with 42S0.
         return Statements.succeeds(

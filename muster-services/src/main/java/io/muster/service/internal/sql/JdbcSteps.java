@@ -9,7 +9,6 @@ import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +37,6 @@ public final class JdbcSteps implements SqlSteps {
     private volatile @Nullable Host host;
     private final Database database;
     private volatile boolean tablesExist;
-    private volatile @Nullable DataSource sharing;
 
     /** What to do with a step whose row this transaction has inserted. */
     private interface Claimed {
@@ -73,15 +71,8 @@ public final class JdbcSteps implements SqlSteps {
             result = new Stalled("there is no database: set muster.sql.data-source, or call Services.useDataSource");
         } else if (awaitComparison(step.rewind(), source) instanceof Stalled stalled) {
             result = stalled;
-        } else if (step.transactional() && database.hasTransactions()) {
-            result = inContainer(source, step, work, attempt);
         } else {
-            result = CurrentTransaction.ofStep(() -> attempt.run(source, tables -> {
-                Result prepared = prepare(tables, step);
-                return prepared instanceof Committed
-                        ? claim(tables, step, key -> attempt.perform(tables, key, step.operation(), work))
-                        : prepared;
-            }));
+            result = inTransaction(source, step, work, attempt);
         }
         if (result instanceof Stalled quoting) {
             result = new Stalled(Secrets.masked(quoting.reason(), secrets.get()));
@@ -122,6 +113,27 @@ public final class JdbcSteps implements SqlSteps {
                 : new Stalled("muster_effect is being compared with the recovered cluster");
     }
 
+    /** Runs a step in a transaction of the container if the data source joins one, and otherwise on a connection. */
+    private Result inTransaction(DataSource source, Step step, Work work, SqlAttempt attempt) {
+        try {
+            if (database.joinsTransactions()) {
+                return inContainer(source, step, work, attempt);
+            }
+        } catch (SQLException | RuntimeException e) {
+            return attempt.stalled(e);
+        }
+        if (step.transactional() && database.hasTransactions()) {
+            return new Stalled(ServiceCodes.DATA_SOURCE_WITHOUT_JTA + " a @Transactional step cannot run, because "
+                    + Database.OUTSIDE_JTA);
+        }
+        return CurrentTransaction.ofStep(() -> attempt.run(source, tables -> {
+            Result prepared = prepare(tables, step);
+            return prepared instanceof Committed
+                    ? claim(tables, step, key -> attempt.perform(tables, key, step, work))
+                    : prepared;
+        }));
+    }
+
     private Result inContainer(DataSource source, Step step, Work work, SqlAttempt attempt) {
         if (!tablesExist || fences.getOrDefault(shard(step), 0L) < step.token()) {
             // Creates the tables and raises the fence before the container's transaction, because those statements
@@ -134,30 +146,11 @@ public final class JdbcSteps implements SqlSteps {
         return attempt.runIn(
                 database.transactions(),
                 source,
-                tables -> claim(tables, step, key -> {
-                    requireSharing(source, key);
-                    return attempt.perform(tables, key, step.operation(), work);
-                }),
+                tables -> claim(tables, step, key -> attempt.perform(tables, key, step, work)),
                 // After a failed commit, inserts the step's row again, which waits for a commit that is still under
                 // way. If the insert succeeds, nothing has committed.
                 cause -> new SqlAttempt(host(), step.timeout())
                         .run(source, tables -> claim(tables, step, _ -> new Failed(cause))));
-    }
-
-    /**
-     * Throws unless a second connection of the data source joins the step's JTA transaction. A pool outside of JTA may
-     * also turn auto-commit off, and the outcome would then never commit.
-     */
-    @SuppressWarnings("ReferenceEquality") // a data source has no other identity
-    private void requireSharing(DataSource source, String key) throws SQLException {
-        if (sharing != source) {
-            try (Connection other = source.getConnection()) {
-                if (!EffectTables.sees(other, key)) {
-                    throw SqlAttempt.notEnlisted();
-                }
-            }
-            sharing = source;
-        }
     }
 
     private String shard(Step step) {
@@ -200,7 +193,7 @@ public final class JdbcSteps implements SqlSteps {
         }
         Rewind rewind = step.rewind();
         if (rewind != null && rewind.recovery() != 0 && operation != null && operation.owner() != null) {
-            Foreign refusal = new AheadRows(tables.connection(), cluster).refusal(operation.owner());
+            Parked refusal = new AheadRows(tables.connection(), cluster).refusal(operation.owner());
             if (refusal != null) {
                 return refusal;
             }

@@ -13,10 +13,13 @@ import org.jspecify.annotations.Nullable;
 /** The view of a connection that user code gets. It cannot end the transaction, and is unusable after the step. */
 final class LentConnection implements InvocationHandler, AutoCloseable {
     private final Connection connection;
+    private final @Nullable SqlSavepoints savepoints;
     private volatile boolean returned;
 
-    LentConnection(Connection connection) {
+    /** Creates the view. {@code enlisted} tells that the connection is in a JTA transaction. */
+    LentConnection(Connection connection, boolean enlisted) {
         this.connection = connection;
+        this.savepoints = enlisted ? new SqlSavepoints(connection) : null;
     }
 
     Connection proxy() {
@@ -44,6 +47,13 @@ final class LentConnection implements InvocationHandler, AutoCloseable {
         if (ends) {
             throw new SQLException(ServiceCodes.CONNECTION_MISUSED + " " + name
                     + " is not allowed in a method with sql = true: return to commit, or throw to roll back");
+        }
+        if (savepoints != null && SqlSavepoints.METHODS.contains(name)) {
+            return savepoints.call(name, arguments == null ? null : arguments[0]);
+        }
+        if (savepoints != null && name.equals("setAutoCommit")) {
+            // It is off already, and a container may refuse the call.
+            return null;
         }
         try {
             return method.invoke(connection, arguments);

@@ -35,6 +35,11 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
+    public long session(Connection connection) throws SQLException {
+        return Statements.number(connection, "select connection_id()");
+    }
+
+    @Override
     public boolean hasTable(Connection connection, String table) throws SQLException {
         return Statements.number(
                         connection,

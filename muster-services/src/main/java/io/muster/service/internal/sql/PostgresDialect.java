@@ -36,6 +36,11 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
+    public long session(Connection connection) throws SQLException {
+        return Statements.number(connection, "select pg_backend_pid()");
+    }
+
+    @Override
     public boolean hasTable(Connection connection, String table) throws SQLException {
         return Statements.number(connection, "select count(to_regclass(?))", table) == 1;
     }

@@ -113,9 +113,7 @@ final class SqlAttempt {
     private SqlSteps.Result enlisted(DataSource source, Body body) throws SQLException {
         SqlSteps.Result result = null;
         try (Connection connection = source.getConnection()) {
-            if (Database.autoCommits(connection)) {
-                throw notEnlisted();
-            }
+
             abortWhenLate(physical(connection));
             try {
                 result = body.run(new EffectTables(connection));
@@ -134,13 +132,6 @@ final class SqlAttempt {
             }
         }
         return result;
-    }
-
-    static SQLException notEnlisted() {
-        return new SQLException(ServiceCodes.DATA_SOURCE_WITHOUT_JTA
-                + " the data source does not share one connection within a JTA transaction,"
-                + " which a @Transactional step needs: set muster.sql.data-source to the JTA data source of the"
-                + " persistence unit");
     }
 
     /**
@@ -255,11 +246,12 @@ final class SqlAttempt {
     /**
      * Runs the work of a step whose row this transaction has inserted. If the commit throws, the outcome is unknown.
      */
-    SqlSteps.Result perform(EffectTables tables, String key, @Nullable SqlOperation operation, SqlSteps.Work work)
+    SqlSteps.Result perform(EffectTables tables, String key, SqlSteps.Step step, SqlSteps.Work work)
             throws SQLException {
+        SqlOperation operation = step.operation();
         Bytes result;
         worked = true;
-        try (LentConnection lent = new LentConnection(tables.connection())) {
+        try (LentConnection lent = new LentConnection(tables.connection(), transaction != null)) {
             result = work.run(lent.proxy());
             if (timedOut) {
                 return late();
@@ -269,6 +261,10 @@ final class SqlAttempt {
                         ServiceCodes.MARKED_FOR_ROLLBACK + " the method returned, but its transaction is marked for"
                                 + " rollback: do not catch the exception of an EntityManager or of a"
                                 + " @Transactional method");
+            }
+            if (transaction != null && !step.transactional()) {
+                // Such a step may leave its tenant's schema selected, because it has declared no work for a flush.
+                tables.leaveSchema(tables.connection());
             }
             // Stores the outcome and checks deferred constraints now, because a failed commit would be retried. Under
             // JTA the check must wait for the flush, so the cause of a failed commit is examined instead.
@@ -333,7 +329,7 @@ final class SqlAttempt {
         return worked ? stall : null;
     }
 
-    private SqlSteps.Stalled stalled(Throwable cause) {
+    SqlSteps.Stalled stalled(Throwable cause) {
         stall = cause;
         return new SqlSteps.Stalled(Names.shown(UserFailures.describe(cause), 300));
     }

@@ -93,7 +93,7 @@ public record SqlOperation(
     }
 
     /**
-     * Returns the outcome in an existing row if this operation has written it, and otherwise {@code Foreign} with the
+     * Returns the outcome in an existing row if this operation has written it, and otherwise {@code Parked} with the
      * reason.
      */
     SqlSteps.Result outcomeIn(EffectTables.Effect row, String key) {
@@ -110,7 +110,7 @@ public record SqlOperation(
             return new SqlSteps.Committed(
                     header ? Bytes.of(Arrays.copyOfRange(bytes, start, bytes.length)) : row.result());
         }
-        return new SqlSteps.Foreign(ServiceCodes.OTHER_OPERATION_IN_ROW + " the row '" + key
+        return new SqlSteps.Parked(ServiceCodes.OTHER_OPERATION_IN_ROW + " the row '" + key
                 + "' of muster_effect was committed by " + writer
                 + (recovery == 0 ? "" : ", probably before the cluster was recovered")
                 + ". That SQL stays in effect, and this step has not run. To run it, delete the"

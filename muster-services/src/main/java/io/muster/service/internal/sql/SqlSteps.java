@@ -19,7 +19,7 @@ public interface SqlSteps {
      * @param key its identity in all attempts, unique in the database; it starts with the prefix of its service
      * @param timeout how long one attempt may take
      * @param operation what it does, or null if no recovery can give its key to another operation
-     * @param transactional whether it runs in a transaction of the container, if there is one
+     * @param transactional whether its method has {@code @Transactional}, so that it must not run outside of JTA
      * @param rewind the shard's latest recovery, if an execution lost in that recovery may be started again; or null
      */
     record Step(
@@ -66,10 +66,11 @@ public interface SqlSteps {
     record Stalled(String reason) implements Result {}
 
     /**
-     * The step has not run, and needs an operator. Either its row holds the outcome of another operation, or an
-     * execution with the same key has committed SQL and was then lost in a recovery.
+     * The step has had no effect in the database, and needs an operator. Its row holds the outcome of another operation,
+     * an execution with the same key has committed SQL and was then lost in a recovery, or it has met a {@link
+     * ParkingCause}.
      */
-    record Foreign(String reason) implements Result {}
+    record Parked(String reason) implements Result {}
 
     /** A later leader of the shard has stored a higher fencing token. The caller must record no outcome. */
     record Fenced() implements Result {}

@@ -1,7 +1,11 @@
 package io.muster.service.internal.sql;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +26,35 @@ public interface Transactions {
     };
 
     /**
-     * Returns whether a method or its class has {@code @Transactional}. This works without the JTA API on the class
-     * path.
+     * Returns whether a method or its class has {@code @Transactional}, also through a stereotype. This works without
+     * the JTA API on the class path.
      */
     static boolean declaredOn(Class<?> bean, Method method) {
+        return declaration(bean, method).isPresent();
+    }
+
+    /** Returns the {@code @Transactional} that applies to a method. */
+    static Optional<Annotation> declaration(Class<?> bean, Method method) {
         return Stream.concat(Stream.of(method.getAnnotations()), Stream.of(bean.getAnnotations()))
-                .anyMatch(each -> each.annotationType().getName().equals("jakarta.transaction.Transactional"));
+                .filter(Transactions::isTransactional)
+                .findFirst()
+                .or(() -> inStereotypes(bean, new HashSet<>()).findFirst());
+    }
+
+    private static Stream<Annotation> inStereotypes(Class<?> type, Set<Class<?>> seen) {
+        return Stream.of(type.getAnnotations())
+                .map(Annotation::annotationType)
+                .filter(each -> seen.add(each)
+                        && Stream.of(each.getAnnotations())
+                                .anyMatch(mark ->
+                                        mark.annotationType().getName().equals("jakarta.enterprise.inject.Stereotype")))
+                .flatMap(stereotype -> Stream.concat(
+                        Stream.of(stereotype.getAnnotations()).filter(Transactions::isTransactional),
+                        inStereotypes(stereotype, seen)));
+    }
+
+    private static boolean isTransactional(Annotation annotation) {
+        return annotation.annotationType().getName().equals("jakarta.transaction.Transactional");
     }
 
     /** Returns whether the calling thread has a transaction that has not begun to end. */
@@ -43,6 +70,9 @@ public interface Transactions {
      * block any other thread, such as the one that rolls back after a timeout.
      */
     void afterCompletion(Consumer<Boolean> committed);
+
+    /** Registers a listener that runs when the calling thread's transaction begins to commit. */
+    default void beforeCommit(Runnable listener) {}
 
     /** Begins a transaction on the calling thread, which the container rolls back after a timeout. */
     default Open begin(Duration timeout) throws Exception {

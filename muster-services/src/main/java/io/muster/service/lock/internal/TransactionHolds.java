@@ -1,14 +1,13 @@
 package io.muster.service.lock.internal;
 
 import io.muster.codes.ServiceCodes;
-import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.sql.CurrentTransaction;
+import io.muster.service.internal.sql.ParkingCause;
 import io.muster.service.lock.Held;
 import io.muster.service.lock.Holder;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,13 +20,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps each hold until it is closed, and the transactions in which it was taken or closed have completed. The next
- * holder would otherwise read rows whose changes are not yet committed. A closed hold never blocks such a transaction
- * or its thread, which could not commit while it waits. A semaphore with several permits guards no rows, so no
+ * holder would otherwise read rows whose changes are not yet committed. A closed hold never blocks such a transaction,
+ * which could not commit while it waits, and is refused to its thread while it is suspended. A semaphore with several permits guards no rows, so no
  * transaction keeps its holds.
  *
  * <p>Thread-safe: this object's monitor guards the nested classes. It is never held during a call of the cluster or of
@@ -41,7 +39,7 @@ final class TransactionHolds {
     private final CurrentTransaction transaction;
     private final Map<Object, Scope> scopes = new ConcurrentHashMap<>();
     private final Map<String, Collection<Grant>> byName = new ConcurrentHashMap<>();
-    private final AtomicBoolean warned = new AtomicBoolean();
+
     private final boolean releasesAtClose;
 
     /** The grants that one transaction keeps. */
@@ -50,6 +48,7 @@ final class TransactionHolds {
         /** The thread on which the transaction has last used a lock. */
         volatile Thread thread = Thread.currentThread();
 
+        volatile boolean committing;
         boolean completed;
 
         void keep(Grant grant) {
@@ -117,7 +116,7 @@ final class TransactionHolds {
                         continue;
                     }
                     if (grant.serves(permits, shared)) {
-                        warnIfPassedOn(grant, scope);
+                        refuseOutside(grant, scope);
                         return Optional.of(open(grant, shared, scope));
                     }
                     // A writer would wait for its own closed read hold, which guards no changes.
@@ -137,15 +136,20 @@ final class TransactionHolds {
         }
     }
 
-    private void warnIfPassedOn(Grant grant, @Nullable Scope scope) {
-        if (!grant.shared && !grant.transactions.contains(scope) && !warned.getAndSet(true)) {
-            Driver.LOG.log(
-                    Level.WARNING,
-                    ServiceCodes.HOLD_PASSED_ON + " a thread has taken the lock '" + Namespace.plain(grant.hold.name())
-                            + "' again outside the open transaction that closed it, as under REQUIRES_NEW. It does not"
-                            + " see that transaction's changes. If both change the same rows, use one transaction."
-                            + " This is logged once",
-                    new IllegalStateException("the lock was taken here"));
+    /**
+     * Throws if the caller would not see the rows that the lock guards, and could not wait for them either. An observer
+     * of the commit may run before this class learns of it.
+     */
+    private static void refuseOutside(Grant grant, @Nullable Scope scope) {
+        if (!grant.shared
+                && !grant.transactions.contains(scope)
+                && grant.transactions.stream().anyMatch(keeper -> !keeper.committing)) {
+            throw ParkingCause.refusal(
+                    ServiceCodes.HOLD_PASSED_ON,
+                    "the lock '" + Namespace.plain(grant.hold.name())
+                            + "' is kept by a transaction that this thread has suspended, as REQUIRES_NEW does. The"
+                            + " caller would not see that transaction's changes. Use one transaction, or another lock"
+                            + " name");
         }
     }
 
@@ -235,7 +239,7 @@ final class TransactionHolds {
             known.thread = Thread.currentThread();
             return known;
         }
-        if (!transaction.afterCompletion(() -> complete(key, made))) {
+        if (!transaction.afterCompletion(() -> made.committing = true, () -> complete(key, made))) {
             complete(key, made);
         }
         return made;

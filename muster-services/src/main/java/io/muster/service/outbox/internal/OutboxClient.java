@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +39,6 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
 
     /** The batch of each open JTA transaction that has written a row. */
     private final Map<Object, Batch> open = new ConcurrentHashMap<>();
-
-    private volatile Supplier<Object> keys = Thread::currentThread;
 
     /** The rows of one transaction. */
     private final class Batch {
@@ -72,9 +69,6 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
         }
     }
 
-    /** The data source whose connections are known to join the caller's transaction. */
-    private volatile @Nullable DataSource sharing;
-
     OutboxClient(
             Clients clients,
             Database database,
@@ -89,14 +83,6 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
         this.table = table;
         this.workers = workers;
         this.starts = starts;
-    }
-
-    /**
-     * Sets the function that identifies the calling thread's transaction. The thread itself cannot always identify it,
-     * because it may suspend the transaction or pass it to another thread.
-     */
-    public void useTransactionKeys(Supplier<Object> next) {
-        keys = next;
     }
 
     private static ServiceException noTransaction(String fact, String remedy) {
@@ -116,32 +102,21 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
         }
         Batch batch = batchOf(transactions);
         DataSource source = connections.source();
-        try (Connection connection = source.getConnection()) {
-            batch.insert(connection, effect, USE_JTA);
-            requireSharing(source, batch);
+        try {
+            if (!database.joinsTransactions()) {
+                throw noTransaction("the connections of its data source do not join this one", USE_JTA);
+            }
+            try (Connection connection = source.getConnection()) {
+                batch.insert(connection, effect, USE_JTA);
+            }
         } catch (SQLException e) {
             throw Connections.failed(e);
         }
     }
 
-    /**
-     * Checks once that the connections of a data source join the caller's transaction. A pool outside of JTA may also
-     * turn auto-commit off, and would roll the row back when its connection closes.
-     */
-    @SuppressWarnings("ReferenceEquality") // a data source has no other identity
-    private void requireSharing(DataSource source, Batch batch) throws SQLException {
-        if (sharing != source) {
-            try (Connection other = source.getConnection()) {
-                if (!table.sees(other, batch.id)) {
-                    throw noTransaction("the connections of its data source do not join this one", USE_JTA);
-                }
-            }
-            sharing = source;
-        }
-    }
-
     private Batch batchOf(Transactions transactions) {
-        Object key = keys.get();
+        // The thread cannot identify a transaction, because it may suspend it or pass it to another thread.
+        Object key = Objects.requireNonNull(transactions.key());
         Batch known = open.get(key);
         if (known != null) {
             return known;

@@ -9,7 +9,6 @@ import io.muster.service.internal.sql.Dialect;
 import io.muster.service.outbox.OutboxDeadLetter;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,15 +86,6 @@ record OutboxTable(Connections connections, String cluster, Host host) {
                             due)
                     .executeUpdate();
             return true;
-        }
-    }
-
-    /** Returns whether a connection sees the rows of a batch. */
-    boolean sees(Connection connection, String batch) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement("select seq from "
-                        + connections.tableFor(connection) + " where cluster_name = ? and batch = ? limit 1");
-                ResultSet rows = Connections.bind(select, cluster, batch).executeQuery()) {
-            return rows.next();
         }
     }
 

@@ -51,6 +51,7 @@ record DurableView<T>(Supplier<TopicModule.Running> running, TopicTables tables,
                     values.stream().mapToLong(Bytes::size).sum());
             return -1;
         }
+        running.get().transactions().check("publish");
         return RequestKey.write(
                 "a publication to '" + name + "'", () -> running.get().space().publish(name, type.name(), values));
     }

@@ -17,6 +17,7 @@ import io.muster.service.internal.backlog.Backlog;
 import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.internal.backlog.BacklogRelay;
 import io.muster.service.internal.backlog.Destination;
+import io.muster.service.internal.sql.TransactionGuard;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockService;
@@ -55,7 +56,8 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
             TopicQueries queries,
             TopicSpace space,
             Consumers consumers,
-            TransientHub hub) {}
+            TransientHub hub,
+            TransactionGuard transactions) {}
 
     /** Creates the module; the locks must have started before it. */
     public TopicModule(Supplier<LockService> locks, Stalls stalls, CallContexts contexts) {
@@ -86,7 +88,13 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
             NodeInternals.of(node).limits().watch(TopicState.TOPICS, () -> group.local(tables::usedTopics));
             NodeInternals.of(node).limits().watchEach(TopicState.CONSUMERS, () -> group.local(tables::consumerCounts));
         }
-        running = new Running(group, new TopicQueries(group, tables), new TopicSpace(group, tables), consumers, hub);
+        running = new Running(
+                group,
+                new TopicQueries(group, tables),
+                new TopicSpace(group, tables),
+                consumers,
+                hub,
+                contexts.transactions());
     }
 
     @Override

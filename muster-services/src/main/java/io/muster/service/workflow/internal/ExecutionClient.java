@@ -193,7 +193,7 @@ class ExecutionClient implements WorkflowExecution {
 
     @Override
     public void signal(String name, Object value, @Nullable String idempotencyKey) {
-        catalog.contexts().noteDirectCall("signal");
+        catalog.contexts().transactions().check("signal");
         WorkflowThread.forbid("Workflows");
         Bytes encoded = client.encodeSignal(name, value, idempotencyKey);
         StoredExecution target = arrived(false);
@@ -217,6 +217,7 @@ class ExecutionClient implements WorkflowExecution {
 
     Bytes ask(String name, Object value, @Nullable String idempotencyKey, Duration limit)
             throws InterruptedException, TimeoutException {
+        catalog.contexts().transactions().check("request");
         try {
             return RequestKey.<Bytes, Exception>write(
                     "the request '" + name + "' to " + key, idempotencyKey, once -> askOnce(name, value, once, limit));

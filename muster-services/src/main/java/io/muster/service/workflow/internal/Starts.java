@@ -224,7 +224,7 @@ public final class Starts {
     /** Starts many jobs of one type; see {@link WorkflowEngine#startAll}. */
     public List<StartOutcome> startAll(WorkflowType type, List<String> keys, List<StoredStart> starts) {
         WorkflowThread.forbid("Jobs");
-        catalog.contexts().noteDirectCall("enqueue");
+        catalog.contexts().transactions().check("enqueueAll");
         keys.forEach(key -> Names.check("job", key));
         if (starts.stream()
                 .anyMatch(start -> start.keyWindow() == StoredStart.GENERATED_KEY
@@ -244,7 +244,7 @@ public final class Starts {
         if (replaces(options.ifClosed())) {
             RequestKey.refuse("startAll with workflows that replace others");
         }
-        catalog.contexts().noteDirectCall("start");
+        catalog.contexts().transactions().check("startAll");
         List<String> keys = new ArrayList<>();
         List<StoredStart> starts = new ArrayList<>();
         inputs.forEach((key, input) -> {

@@ -94,7 +94,7 @@ public final class WorkflowClient implements Workflows {
             return handleOf(type, RequestedStart.addTo(write, type, key, input, options, false));
         }
         Starts starts = starts();
-        catalog.contexts().noteDirectCall(type.job() ? "enqueue" : "start");
+        catalog.contexts().transactions().check(type.job() ? "enqueue" : "start");
         if (key != null && !Starts.replaces(options.ifClosed())) {
             return new Handle<>(this, type, key, starts.start(type, key, false, input, options, null));
         }
@@ -128,6 +128,7 @@ public final class WorkflowClient implements Workflows {
         if (write != null) {
             return this.<@Nullable Void>handleOf(job, RequestedStart.addTo(write, job, key, argument, replacing, true));
         }
+        catalog.contexts().transactions().check("reschedule");
         StoredStart start = starts().prepare(job, argument, replacing);
         // A start that an earlier write has requested must not arrive after this call.
         new ExecutionClient(this, job.name(), key).awaitArrival(true);
@@ -192,7 +193,7 @@ public final class WorkflowClient implements Workflows {
             @Nullable String idempotencyKey,
             StartOptions options) {
         WorkflowType workflow = catalog.require(type);
-        catalog.contexts().noteDirectCall("signal");
+        catalog.contexts().transactions().check("signalWithStart");
         WorkflowEngine target = engine();
         Names.check("workflow execution", key);
         Bytes encoded = encodeSignal(signal, value, idempotencyKey);

@@ -373,9 +373,9 @@ class JdbcStepsTest {
         assertEquals(committed, outcome(steps, stepOf("before", "r6", 0, recovery, backup)));
         assertEquals(committed, outcome(steps, stepOf("open", "r2", 0, recovery, backup)));
         assertEquals(committed, outcome(steps, stepOf("open", "r2", 1, recovery, backup)));
-        assertInstanceOf(SqlSteps.Foreign.class, outcome(steps, stepOf("twice", "r4", 1, recovery, backup)));
+        assertInstanceOf(SqlSteps.Parked.class, outcome(steps, stepOf("twice", "r4", 1, recovery, backup)));
         SqlSteps.Step again = stepOf(lost, "r7", 0, recovery, backup);
-        assertInstanceOf(SqlSteps.Foreign.class, outcome(steps, again));
+        assertInstanceOf(SqlSteps.Parked.class, outcome(steps, again));
         assertEquals(8, rows("ledger"));
 
         AheadList list = new AheadList(database, "test", host);
@@ -396,7 +396,7 @@ class JdbcStepsTest {
         outcome(steps, stepOf("lost", "r1", 0, 0, 0));
         long recovery = System.currentTimeMillis() / 1000 + 60;
 
-        assertInstanceOf(SqlSteps.Foreign.class, outcome(steps, stepOf("lost", "r2", 0, recovery, 0)));
+        assertInstanceOf(SqlSteps.Parked.class, outcome(steps, stepOf("lost", "r2", 0, recovery, 0)));
         assertEquals(List.of(2, 1), List.of(rows("ledger"), rows("muster_effect where shard = 'test/ahead'")));
     }
 

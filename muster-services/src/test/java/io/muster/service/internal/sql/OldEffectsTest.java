@@ -49,7 +49,7 @@ class OldEffectsTest {
         for (Mode mode : Mode.values()) {
             assertEquals(new Committed(THEN), run(TOKEN + 1, mode.name(), "book", mode, NOW), mode::name);
         }
-        assertInstanceOf(SqlSteps.Foreign.class, run(TOKEN + 1, "CHECKED", "refund", Mode.CHECKED, NOW));
+        assertInstanceOf(SqlSteps.Parked.class, run(TOKEN + 1, "CHECKED", "refund", Mode.CHECKED, NOW));
         assertEquals(new Committed(NOW), run(TOKEN + 1, "new", "book", Mode.CHECKED, NOW));
     }
 

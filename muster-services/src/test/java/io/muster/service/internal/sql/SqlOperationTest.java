@@ -23,17 +23,17 @@ class SqlOperationTest {
     @Test
     void anOutcomeServesOnlyTheSameMethodWithTheSameInput() {
         assertEquals(ACCEPTED, readBy(new SqlOperation(1, 2, 3, RECOVERY, Mode.CHECKED, null)));
-        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(9, 2, 3, 0, Mode.CHECKED, null)));
-        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 3, 0, Mode.CHECKED, null)));
+        assertInstanceOf(SqlSteps.Parked.class, readBy(new SqlOperation(9, 2, 3, 0, Mode.CHECKED, null)));
+        assertInstanceOf(SqlSteps.Parked.class, readBy(new SqlOperation(1, 9, 3, 0, Mode.CHECKED, null)));
     }
 
     @Test
     void changedCodeAndUncheckedArgumentsExcuseAnotherInputUnlessARecoveryLiesBetween() {
         assertEquals(ACCEPTED, readBy(new SqlOperation(1, 9, 4, 0, Mode.CHECKED, null)));
         assertEquals(ACCEPTED, readBy(new SqlOperation(1, 9, 3, 0, Mode.UNCHECKED_INPUT, null)));
-        assertInstanceOf(SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 4, RECOVERY, Mode.CHECKED, null)));
+        assertInstanceOf(SqlSteps.Parked.class, readBy(new SqlOperation(1, 9, 4, RECOVERY, Mode.CHECKED, null)));
         assertInstanceOf(
-                SqlSteps.Foreign.class, readBy(new SqlOperation(1, 9, 3, RECOVERY, Mode.UNCHECKED_INPUT, null)));
+                SqlSteps.Parked.class, readBy(new SqlOperation(1, 9, 3, RECOVERY, Mode.UNCHECKED_INPUT, null)));
     }
 
     @Test
@@ -41,7 +41,7 @@ class SqlOperationTest {
         SqlOperation level1 = new SqlOperation(1, 2, 3, RECOVERY, Mode.CHECKED, null);
         assertEquals(ACCEPTED, level1.outcomeIn(new EffectTables.Effect(OUTCOME, RECOVERY * 1000), "key"));
         assertInstanceOf(
-                SqlSteps.Foreign.class, level1.outcomeIn(new EffectTables.Effect(OUTCOME, RECOVERY * 1000 - 1), "key"));
+                SqlSteps.Parked.class, level1.outcomeIn(new EffectTables.Effect(OUTCOME, RECOVERY * 1000 - 1), "key"));
     }
 
     @Test

@@ -203,6 +203,22 @@ public abstract class WorkflowEngineContract extends WorkflowEngineContractOrdin
     }
 
     @Test
+    void anActivityThatIsRefusedInATransactionParksAndUsesNoAttempt() throws Exception {
+        var run = start("k", (wf, work) -> {
+            wf.compensate(() -> work.a("undo"));
+            return work.a("in a transaction");
+        });
+        assertTrue(reach(run, WorkflowState.PARKED).failure().contains("MUSTER-0926"));
+        pass(SECOND);
+        assertEquals(List.of("in a transaction"), effects);
+
+        run.resume();
+
+        assertEquals("in a transaction", run.join(LIMIT));
+        assertEquals(List.of("in a transaction", "in a transaction"), effects);
+    }
+
+    @Test
     void aFailedCompensationParksAndIsTriedAgain() {
         var run = start("k", (wf, work) -> {
             wf.compensate(() -> work.a("last"));

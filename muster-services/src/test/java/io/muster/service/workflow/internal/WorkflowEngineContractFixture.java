@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.Host;
+import io.muster.service.internal.sql.ParkingCause;
 import io.muster.service.workflow.ActivityContext;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.Backoff;
@@ -20,6 +21,7 @@ import io.muster.service.workflow.Workflows;
 import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -122,6 +124,9 @@ public abstract class WorkflowEngineContractFixture {
         public String a(String effect) {
             effects.add(effect);
             keys.add(context.key());
+            if (effect.equals("in a transaction") && Collections.frequency(effects, effect) == 1) {
+                throw ParkingCause.refusal("MUSTER-0926", "the call was refused");
+            }
             return effect;
         }
 

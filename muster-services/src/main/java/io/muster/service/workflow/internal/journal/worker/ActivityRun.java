@@ -10,6 +10,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.problems.Causes;
+import io.muster.service.internal.sql.ParkingCause;
 import io.muster.service.internal.sql.SqlOperation;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.internal.sql.StepOwner;
@@ -22,6 +23,7 @@ import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.RecordedArguments;
+import io.muster.service.workflow.internal.StalledAttempt;
 import io.muster.service.workflow.internal.journal.state.Execution;
 import io.muster.service.workflow.internal.journal.state.JournalCommand;
 import io.muster.service.workflow.internal.journal.state.RunKey;
@@ -77,6 +79,7 @@ final class ActivityRun {
     private @Nullable Thread inCode;
 
     private int poolTimeouts;
+    private String awaited = "the database";
     private long deadline;
     private @Nullable Long begunAt;
     private boolean timedOut;
@@ -202,19 +205,20 @@ final class ActivityRun {
             SqlSteps.Result result = once(arguments);
             while (result instanceof SqlSteps.Stalled || result instanceof SqlSteps.Fenced) {
                 String reason = result instanceof SqlSteps.Stalled stalled ? stalled.reason() : FENCED;
-                progress.refused("activity '" + type.name() + "' waits for the database: " + Causes.of(reason), reason);
+                progress.refused(
+                        "activity '" + type.name() + "' waits for " + awaited + ": " + Causes.of(reason), reason);
                 // The first stall is not logged in the journal, because one quick repetition, as after a deadlock, is
                 // normal.
                 if (!noted && stalls > 0) {
                     noted = writer.write(
-                            new JournalCommand.Note("the database, for activity '" + type.name() + "': " + reason));
+                            new JournalCommand.Note(awaited + ", for activity '" + type.name() + "': " + reason));
                 }
                 worker.leader().code().leave();
                 host.sleep(STALL.after(++stalls));
                 result = once(arguments);
             }
-            if (result instanceof SqlSteps.Foreign foreign) {
-                refusal = "activity '" + type.name() + "' in slot " + step.slot() + ": " + foreign.reason();
+            if (result instanceof SqlSteps.Parked parked) {
+                refusal = "activity '" + type.name() + "' in slot " + step.slot() + ": " + parked.reason();
             } else if (result != null) {
                 record(result);
             } else if (decided.compareAndSet(false, true)) {
@@ -264,7 +268,7 @@ final class ActivityRun {
             Runnable deactivate = span.activate();
             SqlSteps.Result result = new SqlSteps.Fenced();
             try {
-                result = call(arguments);
+                result = ParkingCause.watch(() -> call(arguments));
             } finally {
                 boolean late = leave();
                 // An interrupted attempt counts as timed out even if it returns, as its work may be half done.
@@ -276,7 +280,7 @@ final class ActivityRun {
                             case SqlSteps.Failed failed ->
                                 Fault.of(failed.cause()).masking(secrets).text();
                             case SqlSteps.Stalled stalled -> stalled.reason();
-                            case SqlSteps.Foreign foreign -> foreign.reason();
+                            case SqlSteps.Parked parked -> parked.reason();
                             case SqlSteps.Fenced _ -> "another node has taken over";
                         });
             }
@@ -324,6 +328,9 @@ final class ActivityRun {
                 requireFits(result);
                 return result;
             });
+        } catch (StalledAttempt e) {
+            awaited = "the cluster";
+            return new SqlSteps.Stalled(String.valueOf(e.getMessage()));
         } catch (Exception e) {
             return new SqlSteps.Failed(e);
         } catch (Throwable e) {
@@ -342,7 +349,7 @@ final class ActivityRun {
             throw new IllegalStateException("the step has committed before");
         });
         return swept.get()
-                ? new SqlSteps.Foreign(ServiceCodes.OTHER_OPERATION_IN_ROW
+                ? new SqlSteps.Parked(ServiceCodes.OTHER_OPERATION_IN_ROW
                         + " this step has committed with other arguments before the retry."
                         + " That SQL stays in effect, and the step has not run again. To run it, retry"
                         + " the execution anew from this slot")

@@ -1,0 +1,45 @@
+package io.muster.service.internal.sql;
+
+import io.muster.codes.ServiceCodes;
+
+/**
+ * Refuses to start work inside a transaction or an SQL step. Such work would begin before the commit, and also run
+ * after a rollback. An application without a database has no outbox, and is not refused.
+ */
+public record TransactionGuard(Database database) {
+    /** The call that stands for a write of a bean which starts work. */
+    public static final String WRITE = "write";
+
+    /** Throws if the calling thread is inside a transaction. {@code call} is the name of the method that it calls. */
+    public void check(String call) {
+        check(call, call);
+    }
+
+    /** Like {@link #check(String)}, with the name of the call for the message. */
+    public void check(String call, String shown) {
+        if (!database.exists()) {
+            return;
+        }
+        boolean inStep = CurrentTransaction.isInStep();
+        if (inStep || database.inTransaction()) {
+            throw ParkingCause.refusal(
+                    ServiceCodes.CALL_IN_TRANSACTION,
+                    shown + " has started no work, because it was called inside "
+                            + (inStep ? "an SQL step" : "a transaction")
+                            + ", whose rollback would not undo that work. Inject io.muster.service.outbox.Outbox, and "
+                            + remedy(call, inStep ? "outbox.on(step.connection())" : "it"));
+        }
+    }
+
+    /** Returns what to do with an outbox in place of a call. */
+    public static String remedy(String call, String outbox) {
+        return switch (call) {
+            case "enqueue", "start", "signal", "tell", "publish" -> "call " + call + " on " + outbox;
+            case "execute" -> remedy("start", outbox);
+            case "publishAll" -> remedy("publish", outbox);
+            case "tellAll" -> remedy("tell", outbox);
+            case WRITE -> "enqueue the write through " + outbox + ", after adding @Job to the write";
+            default -> "enqueue through " + outbox + " a job that calls " + call;
+        };
+    }
+}
