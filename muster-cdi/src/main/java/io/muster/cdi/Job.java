@@ -13,6 +13,9 @@ import java.lang.annotation.Target;
  *
  * <p>A job runs at least once, in a request context and with the bean's interceptors. No rules of determinism apply to
  * it. In the durations and the queue, {@code ${key:default}} is replaced.
+ *
+ * <p>The method may also be a write of a replicated bean. Each job then applies that write once, and takes no retries,
+ * timeouts or SQL.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -64,8 +67,8 @@ public @interface Job {
     String timeout() default "5m";
 
     /**
-     * {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} With
-     * {@code @Transactional}, so does all work in the method's JTA transaction.
+     * {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} If the data
+     * source takes part in JTA, so does all work in the step's JTA transaction.
      */
     boolean sql() default false;
 }

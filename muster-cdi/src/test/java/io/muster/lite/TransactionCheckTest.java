@@ -9,19 +9,27 @@ import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
 import io.muster.service.job.Jobs;
+import io.muster.service.outbox.Outbox;
+import io.muster.service.topic.DurableTopic;
 import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowHandle;
+import jakarta.ejb.Stateless;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.TransactionPhase;
 import jakarta.inject.Inject;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.PersistenceContext;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import jakarta.transaction.Transactional;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The warning of an enqueue inside a transaction. */
+/** What the deployment refuses inside a transaction or an SQL step. */
 @Tag("slow")
 class TransactionCheckTest {
     @ApplicationScoped
@@ -50,7 +58,7 @@ class TransactionCheckTest {
         assertEquals(List.of("warning MUSTER-1160 Desk.place"), heads("warn", Mailer.class, Desk.class));
         List<String> errors = messages("error", Mailer.class, Desk.class);
         assertEquals(1, errors.size());
-        assertTrue(errors.getFirst().matches("error MUSTER-1160 .*Outbox, and call its enqueue.*"), errors::toString);
+        assertTrue(errors.getFirst().matches("error MUSTER-1160 .*Outbox, and call enqueue on it.*"), errors::toString);
     }
 
     @ApplicationScoped
@@ -99,6 +107,12 @@ class TransactionCheckTest {
             jobs.enqueue(Mailer::send, address);
             return ++count;
         }
+
+        @Job
+        @Replicated
+        public void leave(String address) {
+            count--;
+        }
     }
 
     @ApplicationScoped
@@ -107,15 +121,11 @@ class TransactionCheckTest {
         @Inject
         Jobs jobs;
 
-        @Inject
-        Members members;
-
         public void committed(@Observes(during = TransactionPhase.AFTER_SUCCESS) StringBuilder order) {
             jobs.enqueue(Mailer::send, order.toString());
         }
 
         public void later(TransactionSynchronizationRegistry registry, String order) {
-            members.join(order);
             registry.registerInterposedSynchronization(new Synchronization() {
                 @Override
                 public void beforeCompletion() {}
@@ -134,7 +144,129 @@ class TransactionCheckTest {
     }
 
     @Test
-    void workAfterTheCommitOrInAWriteOrWithAReviewIsAccepted() {
+    void workAfterTheCommitOrWithAReviewIsAccepted() {
         assertEquals(List.of(), messages("error", Mailer.class, Members.class, Careful.class));
+    }
+
+    @ApplicationScoped
+    public static class Audit {
+        @Inject
+        Members members;
+
+        @Transactional(Transactional.TxType.NOT_SUPPORTED)
+        public void leave(String address) {
+            members.leave(address);
+        }
+    }
+
+    @ApplicationScoped
+    @Transactional
+    public static class Office {
+        @Inject
+        Members members;
+
+        @Inject
+        Audit audit;
+
+        public void joins(String address) {
+            members.join(address);
+        }
+
+        public void storesFirst(EntityManager entities, String address) {
+            entities.persist(address);
+            members.leave(address);
+        }
+
+        public void storesLast(PreparedStatement update, String address) throws SQLException {
+            members.leave(address);
+            update.executeUpdate();
+        }
+
+        public void onlyReads(EntityManager entities, String address) {
+            members.leave(entities.find(String.class, address));
+        }
+
+        public void viaOutbox(EntityManager entities, Outbox outbox, String address) {
+            entities.persist(address);
+            outbox.enqueue(Members::leave, address);
+        }
+
+        public void regardless(EntityManager entities, String address) {
+            entities.persist(address);
+            audit.leave(address);
+        }
+
+        public void publishes(DurableTopic<String> topic) {
+            topic.publish("news");
+        }
+
+        public void signals(WorkflowHandle<String> run) {
+            run.signal("paid", "now");
+        }
+    }
+
+    @Test
+    void aWriteIsRefusedIfItStartsWorkOrStandsBesideAChangeOfRows() {
+        assertEquals(
+                List.of(
+                        "warning MUSTER-1160 Office.joins",
+                        "warning MUSTER-1160 Office.publishes",
+                        "warning MUSTER-1160 Office.signals",
+                        "warning MUSTER-1163 Office.storesFirst",
+                        "warning MUSTER-1163 Office.storesLast"),
+                heads("warn", Mailer.class, Members.class, Audit.class, Office.class).stream()
+                        .sorted()
+                        .toList());
+    }
+
+    @Stateless
+    @ApplicationScoped
+    public static class Session {
+        @Inject
+        Members members;
+
+        @Inject
+        Jobs jobs;
+
+        public void joins(String address) {
+            members.join(address);
+        }
+
+        public void reminds(String address) {
+            jobs.enqueue(Mailer::send, address);
+        }
+    }
+
+    @ApplicationScoped
+    public static class Rows {
+        @PersistenceContext
+        EntityManager entities;
+    }
+
+    @Test
+    void theTransactionOfAnEjbCountsOnlyWithADatabaseAndNotForItsWrites() {
+        assertEquals(List.of(), heads("warn", Mailer.class, Members.class, Session.class));
+        assertEquals(
+                List.of("warning MUSTER-1160 Session.reminds"),
+                heads("warn", Mailer.class, Members.class, Session.class, Rows.class));
+    }
+
+    @ApplicationScoped
+    public static class Steps {
+        @Inject
+        Jobs jobs;
+
+        @Job(sql = true)
+        public void book(String order) {
+            jobs.enqueue(Mailer::send, order);
+        }
+    }
+
+    @Test
+    void aStepIsToldToUseItsConnection() {
+        List<String> found = messages("error", Mailer.class, Steps.class);
+        assertTrue(
+                found.toString().matches(".*1160 Steps.book.* its SQL step.*outbox.on\\(step.connection.*"),
+                found::toString);
     }
 }

@@ -2,6 +2,7 @@ package io.muster.cdi.extension;
 
 import io.muster.MusterException;
 import io.muster.NotReadyException;
+import io.muster.ServiceException;
 import io.muster.bytecode.Classes;
 import io.muster.cdi.Migrate;
 import io.muster.cdi.extension.model.BeanMethod;
@@ -85,6 +86,13 @@ public class CallDispatcher implements TestFindings {
             router = lifecycle.router();
         } catch (NotReadyException e) {
             throw WriteInvocation.notReached(call, caller, e);
+        }
+        if (lifecycle.startsWork(method) && ReplicaScope.current() == null) {
+            try {
+                lifecycle.services().checkWorkStart(method.where());
+            } catch (ServiceException e) {
+                throw WriteInvocation.notReached(call, caller, e);
+            }
         }
         return router.route(call, caller, bean, method);
     }

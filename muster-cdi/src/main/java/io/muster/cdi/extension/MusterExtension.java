@@ -5,9 +5,12 @@ import io.muster.cdi.Activity;
 import io.muster.cdi.Read;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
+import io.muster.cdi.extension.jpa.PersistenceUnits;
 import io.muster.cdi.extension.model.Addon;
+import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Deployment;
+import io.muster.cdi.extension.model.LocalState;
 import io.muster.cdi.extension.model.Overrides;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Roles;
@@ -253,7 +256,8 @@ public class MusterExtension implements Extension {
                 ? Optional.of(addon.deploy(enabled, injected, reader.model().config(), problems))
                 : Optional.empty();
         if (problems.rejection().isPresent()) {
-            MusterLifecycle.validateRejected(reader.model(), container, interceptors, problems);
+            LocalState local = MusterLifecycle.validateRejected(reader.model(), container, interceptors, problems);
+            addon.checkTransactions(enabled, local.startingWork(), container, problems);
             problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
             problems.rejection().ifPresent(event::addDefinitionError);
         } else if (deployment.isPresent()) {
@@ -269,6 +273,12 @@ public class MusterExtension implements Extension {
                     .beanClass(NodeProducers.class)
                     .types(MusterLifecycle.class, Object.class)
                     .createWith(_ -> made);
+            if (used.orElseThrow().needsDatabase()) {
+                PersistenceUnits.add(
+                        event,
+                        container,
+                        deployment.get().config().get(CdiKeys.SQL_DATA_SOURCE).orElse(null));
+            }
             used.orElseThrow().namedBeans().forEach(bean -> SyntheticBeans.add(event, bean));
             OptionalBeans.addGroups(
                     event, furtherGroups(deployment.get().byGroup().keySet()), this::archive);
@@ -282,7 +292,8 @@ public class MusterExtension implements Extension {
         }
         archive = ArchiveLookup.manager(container);
         known.measureWith(OptionalBeans.meters(known.deployment().beans(), archive()));
-        known.validate(archive(), interceptors, problems, event::addDeploymentProblem);
+        LocalState local = known.validate(archive(), interceptors, problems, event::addDeploymentProblem);
+        addon.checkTransactions(enabled, local.startingWork(), archive(), problems);
         problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         problems.rejection().ifPresent(event::addDeploymentProblem);
     }

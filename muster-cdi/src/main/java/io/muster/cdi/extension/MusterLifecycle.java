@@ -6,6 +6,7 @@ import io.muster.DeploymentRejectedException;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.cdi.extension.model.Addon;
+import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.LocalState;
@@ -104,12 +105,12 @@ public final class MusterLifecycle {
     }
 
     /**
-     * Runs the checks that need bean resolution.
+     * Runs the checks that need bean resolution, and returns what they have learned about the beans.
      *
      * @param interceptors those that only a {@code beans.xml} can enable
      * @param onFailure receives the container's own exceptions about injection points
      */
-    public void validate(
+    public LocalState validate(
             BeanManager container,
             List<AnnotatedType<?>> interceptors,
             Problems problems,
@@ -128,18 +129,25 @@ public final class MusterLifecycle {
         }
         local = LocalValueCheck.check(deployment, container, problems);
         StorageLookup.check(container, problems);
+        return local;
     }
 
     /** Adds the problems that need bean resolution to a deployment that fails before {@link #validate}. */
-    public static void validateRejected(
+    public static LocalState validateRejected(
             Deployment deployment, BeanManager container, List<AnnotatedType<?>> interceptors, Problems problems) {
         InterceptorCheck check = new InterceptorCheck(container, interceptors, problems);
         for (ReplicatedBean<?> bean : deployment.beans()) {
             check.check(bean);
             check.checkDecorators(bean);
         }
-        LocalValueCheck.check(deployment, container, problems);
+        LocalState found = LocalValueCheck.check(deployment, container, problems);
         StorageLookup.check(container, problems);
+        return found;
+    }
+
+    /** Returns whether a method is a write that can start a job, a workflow or a publication. */
+    boolean startsWork(BeanMethod method) {
+        return local.startingWork().contains(method.invoker().method());
     }
 
     /** Sets the meters for calls of replicated beans. On CDI Lite, the runtime measures them itself. */

@@ -2,15 +2,19 @@ package io.muster.cdi.service;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.Host;
+import io.muster.cdi.extension.jpa.PersistenceUnits;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.TestRunners;
 import io.muster.codes.ConfigCodes;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.sql.Database;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.lang.System.Logger.Level;
 import java.lang.annotation.Annotation;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,6 +32,7 @@ final class DataSources {
 
     private final BeanContainer container;
     private final Host host;
+    private boolean answered;
 
     DataSources(BeanContainer container, Host host) {
         this.container = container;
@@ -47,7 +52,7 @@ final class DataSources {
                 + name + "\")" + (named.isAmbiguous() ? "" : ", and none in JNDI under that name")
                 + ". Declare exactly one, or set another name")));
         dialect(source);
-        return source;
+        return PersistenceUnits.shared(container, name).orElse(source);
     }
 
     /** Returns the runtime's default data source, or refuses the start with one problem for each of its users. */
@@ -56,7 +61,7 @@ final class DataSources {
         if (bean.isResolvable()) {
             DataSource source = bean.get();
             dialect(source);
-            return source;
+            return PersistenceUnits.shared(container, null).orElse(source);
         }
         if (bean.isAmbiguous()) {
             throw absent(users, "several DataSource beans have the default qualifier");
@@ -85,6 +90,25 @@ final class DataSources {
         }
     }
 
+    /**
+     * Returns whether the data source is known not to join JTA transactions. If the database does not answer, its first
+     * user finds that out.
+     */
+    boolean isOutsideJta(Database database) {
+        if (!answered) {
+            return false;
+        }
+        CompletableFuture<Boolean> outside = new CompletableFuture<>();
+        host.start("muster-sql-probe", () -> {
+            try {
+                outside.complete(!database.joinsTransactions());
+            } catch (SQLException | RuntimeException e) {
+                outside.complete(false);
+            }
+        });
+        return Waits.doneUninterruptibly(host, outside, DatabaseProbe.TIMEOUT) && outside.join();
+    }
+
     private static DeploymentRejectedException absent(List<String> users, String reason) {
         return new DeploymentRejectedException(users.stream()
                 .map(user -> user + " but no database: " + reason + ". Set " + KEY
@@ -102,7 +126,9 @@ final class DataSources {
         CompletableFuture<String> name = new CompletableFuture<>();
         host.start("muster-sql-probe", () -> DatabaseProbe.readDialect(source, name));
         try {
-            return name.get(DatabaseProbe.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            String found = name.get(DatabaseProbe.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            answered = !found.isEmpty();
+            return found;
         } catch (ExecutionException e) {
             throw new DeploymentRejectedException(List.of(
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage())));

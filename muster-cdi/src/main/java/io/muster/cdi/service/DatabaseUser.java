@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
  *     = true}
  * @param transactional whether it also needs JTA
  * @param activities the class of the method, if it is an activity in a test and a test double may stand in for it
+ * @param joining the place and the reason why the data source must join JTA transactions, or null
  */
 record DatabaseUser(
-        String need, boolean transactional, @Nullable Class<?> activities) {}
+        String need,
+        boolean transactional,
+        @Nullable Class<?> activities,
+        @Nullable String joining) {}

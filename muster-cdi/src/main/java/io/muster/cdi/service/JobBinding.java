@@ -2,11 +2,12 @@ package io.muster.cdi.service;
 
 import io.muster.cdi.ClusterEntity;
 import io.muster.cdi.Job;
-import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.InjectionSite;
 import io.muster.cdi.extension.model.Overrides;
+import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
 import io.muster.service.Services;
@@ -17,6 +18,7 @@ import io.muster.service.job.StoredSchedules;
 import io.muster.service.job.internal.JobClient;
 import io.muster.service.queue.Queues;
 import io.muster.service.work.internal.WorkflowModule;
+import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import jakarta.enterprise.inject.spi.Bean;
 import java.lang.reflect.Method;
@@ -78,10 +80,11 @@ final class JobBinding implements ServiceBinding {
         if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.PROTECTED | Modifier.STATIC)) != 0) {
             return "is a job that is private, protected or static. Make it a public or package-private instance method";
         }
-        if (bean.isAnnotationPresent(Workflow.class)
-                || bean.isAnnotationPresent(Replicated.class)
-                || bean.isAnnotationPresent(ClusterEntity.class)) {
-            return "is a job in a workflow, an entity or a replicated bean. Move it to another bean";
+        if (bean.isAnnotationPresent(Workflow.class) || bean.isAnnotationPresent(ClusterEntity.class)) {
+            return "is a job in a workflow or an entity. Move it to another bean";
+        }
+        if (Stereotypes.isReplicated(bean) && !WriteAnnotations.isWrite(method)) {
+            return "is a job in a replicated bean, but no write. Add @Replicated to it, or move it to another bean";
         }
         boolean overloaded = all.stream()
                 .anyMatch(other -> other.getName().equals(method.getName())
@@ -92,6 +95,18 @@ final class JobBinding implements ServiceBinding {
     }
 
     private void add(Class<?> bean, Method method, Job job, Inspection inspection) {
+        if (WriteAnnotations.isWrite(method)
+                && (job.retries() > 0
+                        || job.sql()
+                        || !job.timeout().equals("5m")
+                        || !job.totalTimeout().isEmpty())) {
+            refuse(
+                    bean,
+                    method,
+                    "is a write, which Muster repeats until it is applied once. Remove retries, timeout, totalTimeout and sql",
+                    inspection);
+            return;
+        }
         if (job.sql()) {
             SqlBinding.check(bean, method, DeploymentErrors.ACTIVITY_SQL, inspection);
         }
@@ -163,6 +178,7 @@ final class JobBinding implements ServiceBinding {
         for (Found found : jobs) {
             found.method().setAccessible(true);
             Bean<?> bean = beans.worker(found.bean());
+            ActivityType.Body body = arguments -> beans.call(bean, found.method(), arguments);
             services.unwrap(WorkflowModule.class)
                     .jobs()
                     .declare(
@@ -170,7 +186,7 @@ final class JobBinding implements ServiceBinding {
                             found.method(),
                             found.options(),
                             found.keyWindow(),
-                            arguments -> beans.call(bean, found.method(), arguments));
+                            WriteAnnotations.isWrite(found.method()) ? new WriteJob(services, body) : body);
         }
     }
 }

@@ -53,9 +53,8 @@ final class JtaTransactions implements Transactions {
 
     /** Returns the type of a method's {@code @Transactional} if it does not join the caller's transaction. */
     static Optional<String> apart(Class<?> bean, Method method) {
-        return Optional.ofNullable(method.getAnnotation(Transactional.class))
-                .or(() -> Optional.ofNullable(bean.getAnnotation(Transactional.class)))
-                .map(annotation -> annotation.value().name())
+        return Transactions.declaration(bean, method)
+                .map(annotation -> ((Transactional) annotation).value().name())
                 .filter(Set.of("REQUIRES_NEW", "NOT_SUPPORTED", "NEVER")::contains);
     }
 
@@ -71,16 +70,25 @@ final class JtaTransactions implements Transactions {
     }
 
     @Override
-    public void afterCompletion(Consumer<Boolean> committed) {
-        registry.registerInterposedSynchronization(new Synchronization() {
-            @Override
-            public void beforeCompletion() {}
+    public void beforeCommit(Runnable listener) {
+        registry.registerInterposedSynchronization(new Listener(listener, _ -> {}));
+    }
 
-            @Override
-            public void afterCompletion(int status) {
-                committed.accept(status == Status.STATUS_COMMITTED);
-            }
-        });
+    @Override
+    public void afterCompletion(Consumer<Boolean> committed) {
+        registry.registerInterposedSynchronization(new Listener(() -> {}, committed));
+    }
+
+    private record Listener(Runnable before, Consumer<Boolean> after) implements Synchronization {
+        @Override
+        public void beforeCompletion() {
+            before.run();
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            after.accept(status == Status.STATUS_COMMITTED);
+        }
     }
 
     @Override

@@ -1,20 +1,20 @@
 package io.muster.cdi.service;
 
+import io.muster.bytecode.ClassFile;
 import io.muster.cdi.extension.model.InjectionSite;
 import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
-import io.muster.service.Services;
-import io.muster.service.internal.sql.Database;
-import io.muster.service.internal.sql.Transactions;
 import io.muster.service.outbox.Outbox;
-import io.muster.service.outbox.internal.OutboxClient;
-import jakarta.enterprise.inject.spi.BeanContainer;
-import jakarta.transaction.TransactionSynchronizationRegistry;
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.io.IOException;
+import java.lang.reflect.Member;
+import java.lang.reflect.Parameter;
+import java.util.Set;
 
-/** Enables the outbox if a class injects it, and connects it to the runtime's transactions. */
+/** Enables the outbox if a class injects it. */
 final class OutboxBinding implements ServiceBinding {
+    private static final String OUTBOX = Outbox.class.getName().replace('.', '/');
+    private static final Set<String> WRITES = Set.of("enqueue", "start", "signal", "tell", "publish");
+
     @Override
     public void inspect(InjectionSite site, Inspection inspection) {
         if (site.rawType() == Outbox.class) {
@@ -22,31 +22,27 @@ final class OutboxBinding implements ServiceBinding {
             inspection.requireDatabase(new DatabaseUser(
                     DeploymentErrors.OUTBOX_WITHOUT_DATABASE + " " + site.where() + ": injects the outbox",
                     false,
-                    null));
+                    null,
+                    writesInJta(site) ? site.where() + ": is called without on(connection)" : null));
         }
     }
 
-    @Override
-    public void prepare(Services services, BeanAccess beans) {
-        if (services.runs(Service.OUTBOX)) {
-            OutboxClient outbox = (OutboxClient) services.outbox();
-            if (!services.unwrap(Database.class).transactions().equals(Transactions.NONE)) {
-                Jta.keys(beans.container()).ifPresent(outbox::useTransactionKeys);
+    /** Returns whether the class of an injection point visibly writes rows in the caller's JTA transaction. */
+    private static boolean writesInJta(InjectionSite site) {
+        Member member = site.element() instanceof Parameter parameter
+                ? parameter.getDeclaringExecutable()
+                : (Member) site.element();
+        try {
+            ClassFile file = ClassFile.of(member.getDeclaringClass());
+            for (String method : file.methods()) {
+                if (file.uses(method).stream()
+                        .anyMatch(use -> use.owner().equals(OUTBOX) && WRITES.contains(use.name()))) {
+                    return true;
+                }
             }
+        } catch (IOException generated) {
+            // The first call is refused instead.
         }
-    }
-
-    /** A class of its own, so that the binding loads without Jakarta Transactions. */
-    private static final class Jta {
-        private Jta() {}
-
-        static Optional<Supplier<Object>> keys(BeanContainer container) {
-            return ContainerLookup.find(
-                            container,
-                            TransactionSynchronizationRegistry.class,
-                            "java:comp/TransactionSynchronizationRegistry",
-                            "java:jboss/TransactionSynchronizationRegistry")
-                    .map(registry -> registry::getTransactionKey);
-        }
+        return false;
     }
 }

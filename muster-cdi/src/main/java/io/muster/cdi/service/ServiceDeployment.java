@@ -19,6 +19,8 @@ import io.muster.service.internal.builds.RenameCheck;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
+import io.muster.service.internal.sql.Database;
+import io.muster.service.internal.sql.TransactionGuard;
 import io.muster.service.work.internal.WorkflowModule;
 import io.muster.spi.CommandHandler;
 import jakarta.enterprise.inject.spi.BeanContainer;
@@ -289,6 +291,11 @@ public final class ServiceDeployment implements Addon.Deployed {
     @Override
     public void checkCaller() {
         WorkflowThread.forbid("a replicated bean");
+    }
+
+    @Override
+    public void checkWorkStart(String write) {
+        new TransactionGuard(services.unwrap(Database.class)).check(TransactionGuard.WRITE, "the write " + write);
     }
 
     @Override

@@ -3,17 +3,21 @@ package io.muster.cdi.service;
 import io.muster.DeploymentRejectedException;
 import io.muster.cdi.Activity;
 import io.muster.cdi.extension.model.CdiKeys;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.Services;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.Transactions;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /** Checks the methods with {@code sql = true}, and gives the services their {@link DataSource}. */
 final class SqlBinding implements ServiceBinding {
+    private final List<Class<?>> classes = new ArrayList<>();
     private List<DatabaseUser> users = List.of();
 
     /** Reports what keeps a method from running with {@code sql = true}, under the problem code of its service. */
@@ -21,8 +25,11 @@ final class SqlBinding implements ServiceBinding {
         String where = bean.getSimpleName() + "." + method.getName();
         boolean transactional = Transactions.declaredOn(bean, method);
         boolean replaceable = method.isAnnotationPresent(Activity.class) && TestDoubles.enabled(inspection.config());
-        inspection.requireDatabase(
-                new DatabaseUser(code + " " + where + ": has sql = true", transactional, replaceable ? bean : null));
+        inspection.requireDatabase(new DatabaseUser(
+                code + " " + where + ": has sql = true",
+                transactional,
+                replaceable ? bean : null,
+                transactional ? where + ": has sql = true and @Transactional" : null));
         if (transactional) {
             JtaTransactions.apart(bean, method)
                     .ifPresent(type -> inspection
@@ -33,6 +40,11 @@ final class SqlBinding implements ServiceBinding {
                                     "has sql = true and @Transactional(" + type + "), so its SQL would not commit with"
                                             + " its outcome. Use the default, REQUIRED"));
         }
+    }
+
+    @Override
+    public void inspect(Class<?> bean, Inspection inspection) {
+        classes.add(bean);
     }
 
     @Override
@@ -59,6 +71,25 @@ final class SqlBinding implements ServiceBinding {
         } else if (!real.isEmpty()) {
             services.useDataSource(
                     sources.byDefault(real.stream().map(DatabaseUser::need).toList()));
+        }
+        if (database.hasTransactions()) {
+            if (DatabaseUse.exists(classes, beans.container())) {
+                database.assumeExists();
+            }
+            if (sources.isOutsideJta(database)) {
+                refuseOutsideJta(real);
+            }
+        }
+    }
+
+    private static void refuseOutsideJta(List<DatabaseUser> users) {
+        List<String> problems = users.stream()
+                .flatMap(user -> Stream.ofNullable(user.joining()))
+                .map(user -> ServiceCodes.DATA_SOURCE_WITHOUT_JTA + " " + user + ", but " + Database.OUTSIDE_JTA
+                        + ". Without one, use only step.connection() and outbox.on(connection), and no @Transactional")
+                .toList();
+        if (!problems.isEmpty()) {
+            throw new DeploymentRejectedException(problems);
         }
     }
 

@@ -1,15 +1,14 @@
 package io.muster.cdi.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.arjuna.ats.arjuna.common.arjPropertyManager;
-import com.arjuna.ats.internal.arjuna.objectstore.VolatileStore;
-import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionManagerImple;
-import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
 import io.muster.Host;
+import io.muster.ServiceException;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.ClusterSingleton;
+import io.muster.service.lock.ClusterLock;
 import io.muster.service.lock.Held;
 import io.muster.service.lock.Locks;
 import io.muster.service.schedule.ScheduledRun;
@@ -20,13 +19,13 @@ import io.muster.testing.Sim;
 import io.muster.testing.process.PostgresServer;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.interceptor.AroundInvoke;
 import jakarta.interceptor.Interceptor;
 import jakarta.interceptor.InvocationContext;
+import jakarta.transaction.Synchronization;
+import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
-import jakarta.transaction.TransactionSynchronizationRegistry;
 import jakarta.transaction.Transactional;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -34,40 +33,25 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.sql.XAConnection;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.xa.PGXADataSource;
 
 /** Locks, schedules and singletons inside the transactions of Narayana. */
 @Tag("slow")
-@MusterTest(
-        beans = {
-            JtaLocksTest.Narayana.class,
-            JtaLocksTest.Required.class,
-            JtaLocksTest.Teller.class,
-            JtaLocksTest.Chores.class
-        })
+@MusterTest(beans = {Narayana.class, JtaLocksTest.Required.class, JtaLocksTest.Teller.class, JtaLocksTest.Chores.class})
 class JtaLocksTest {
-    private static final TransactionManager MANAGER = new TransactionManagerImple();
+    private static final TransactionManager MANAGER = Narayana.MANAGER;
     private static final Set<String> COMMITS = ConcurrentHashMap.newKeySet();
-
-    static class Narayana {
-        @Produces
-        TransactionManager manager() {
-            return MANAGER;
-        }
-
-        @Produces
-        TransactionSynchronizationRegistry registry() {
-            return new TransactionSynchronizationRegistryImple();
-        }
-    }
 
     /** Has the priority that Jakarta Transactions prescribes. */
     @Interceptor
@@ -131,13 +115,6 @@ class JtaLocksTest {
 
         @ClusterScheduled(every = "1s")
         void sweep(ScheduledRun run) {}
-    }
-
-    @BeforeAll
-    static void openNoPortAndWriteNoFile() {
-        arjPropertyManager.getCoordinatorEnvironmentBean().setTransactionStatusManagerEnable(false);
-        arjPropertyManager.getCoreEnvironmentBean().setProcessImplementation(() -> 1);
-        arjPropertyManager.getObjectStoreEnvironmentBean().setObjectStoreType(VolatileStore.class.getName());
     }
 
     private static void execute(Connection connection, String sql) throws SQLException {
@@ -225,6 +202,45 @@ class JtaLocksTest {
             MANAGER.rollback();
         }
         assertEquals(List.of(), locks.list("", 10));
+    }
+
+    /** Narayana calls the listener that is registered last first, so each order is tried. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewTransactionGetsAClosedLockOnlyAfterTheCommit(boolean listensFirst, Sim sim) throws Exception {
+        ClusterLock lock = sim.bean("n1", Locks.class).lock("a");
+        Callable<Boolean> use = () -> {
+            lock.tryAcquire().orElseThrow().close();
+            return true;
+        };
+        CompletableFuture<Boolean> afterCommit = new CompletableFuture<>();
+        Runnable listen = () -> new Narayana().registry().registerInterposedSynchronization(new Synchronization() {
+            @Override
+            public void beforeCompletion() {}
+
+            @Override
+            public void afterCompletion(int status) {
+                try {
+                    Transaction ended = MANAGER.suspend();
+                    afterCommit.complete(Narayana.inNew(use) && ended != null);
+                } catch (Exception e) {
+                    afterCommit.completeExceptionally(e);
+                }
+            }
+        });
+
+        Narayana.inNew(() -> {
+            Optional.of(listen).filter(_ -> listensFirst).ifPresent(Runnable::run);
+            use.call();
+            Optional.of(listen).filter(_ -> !listensFirst).ifPresent(Runnable::run);
+            assertEquals(
+                    "MUSTER-0815",
+                    assertThrows(ServiceException.class, () -> Narayana.inNew(use))
+                            .code());
+            return use.call();
+        });
+
+        assertTrue(afterCommit.getNow(false));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.lite;
 
 import io.muster.cdi.extension.MusterLifecycle;
 import io.muster.cdi.extension.model.Addon;
+import io.muster.cdi.extension.model.LocalState;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.declarations.DeploymentReader;
@@ -86,19 +87,16 @@ public class LiteLifecycle {
                         container,
                         new ReflectedTargets(container),
                         (Bean<RequestState>) container.resolve(container.getBeans(RequestState.class))));
-        made.ifPresent(checked -> checked.validate(container, List.of(), problems, failure -> {
-            throw failure;
-        }));
-        if (made.isEmpty()) {
-            if (reader.isConfigured()) {
-                addon.deploy(
-                        application.classes(),
-                        application.classes(),
-                        reader.model().config(),
-                        problems);
-            }
-            MusterLifecycle.validateRejected(reader.model(), container, List.of(), problems);
+        if (made.isEmpty() && reader.isConfigured()) {
+            addon.deploy(
+                    application.classes(), application.classes(), reader.model().config(), problems);
         }
+        LocalState local = made.isEmpty()
+                ? MusterLifecycle.validateRejected(reader.model(), container, List.of(), problems)
+                : made.get().validate(container, List.of(), problems, failure -> {
+                    throw failure;
+                });
+        addon.checkTransactions(application.classes(), local.startingWork(), container, problems);
         problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         problems.rejection().ifPresent(rejection -> {
             throw rejection;

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,10 @@ public interface Addon {
     /** Checks the bytecode of the enabled bean classes. The container resolves their injection points. */
     void checkCode(Collection<Class<?>> beans, BeanContainer container, Problems problems);
 
+    /** Checks the transactions and SQL steps of the beans, given the writes that start work. */
+    void checkTransactions(
+            Collection<Class<?>> beans, Set<Method> startingWork, BeanContainer container, Problems problems);
+
     /**
      * Finds out what an application uses.
      *
@@ -90,6 +95,9 @@ public interface Addon {
 
         /** Throws if the current thread must not call a replicated bean. */
         void checkCaller();
+
+        /** Throws if the current thread must not call a write that starts work, because it is inside a transaction. */
+        void checkWorkStart(String write);
 
         /** Makes handles survive {@link #renew}, and record the calls to repeat. Call it before {@link #declare}. */
         void allowReset(StartupCalls startup);

@@ -3,13 +3,16 @@ package io.muster.cdi.service.addon;
 import io.muster.MusterConfig;
 import io.muster.bytecode.Classes;
 import io.muster.cdi.extension.model.Addon;
+import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.validation.checks.Callers;
 import io.muster.cdi.extension.validation.checks.ScheduleMemoryCheck;
+import io.muster.cdi.extension.validation.flow.InjectedBeans;
 import io.muster.cdi.service.ActivityInterceptor;
 import io.muster.cdi.service.ActivityMethods;
 import io.muster.cdi.service.Adopted;
 import io.muster.cdi.service.AdoptionBinding;
+import io.muster.cdi.service.DatabaseUse;
 import io.muster.cdi.service.ServiceDeployment;
 import io.muster.service.collection.ReplicatedMap;
 import io.muster.service.collection.internal.CollectionTypes;
@@ -23,6 +26,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
@@ -82,19 +86,32 @@ public final class ServiceAddon implements Addon {
     @Override
     public void checkCode(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
         WorkflowCodeCheck.check(beans, container, problems);
-        // A CDI Lite build records only the beans that use Muster.
-        List<Class<?>> all = Stream.concat(beans.stream(), Callers.candidates(container, problems).stream())
-                .distinct()
-                .filter(type -> !Classes.isOfJdk(type) && !Classes.isOfMuster(type))
-                .sorted(Comparator.comparing(Class::getName))
-                .toList();
+        List<Class<?>> all = ofApplication(beans, container, problems);
         ScheduleCallCheck.check(beans, all, problems);
         ScheduleMemoryCheck.check(beans, all, hasPeers(), container, problems);
-        TransactionCheck.check(beans, all, container, problems);
+
         if (!Boolean.parseBoolean(
                 property("quarkus.quartz.clustered").orElse("").strip())) {
             TimerCheck.check(beans, all, container, problems);
         }
+    }
+
+    @Override
+    public void checkTransactions(
+            Collection<Class<?>> beans, Set<Method> startingWork, BeanContainer container, Problems problems) {
+        List<Class<?>> all = ofApplication(beans, container, problems);
+        boolean database = property(CdiKeys.SQL_DATA_SOURCE.name()).isPresent() || DatabaseUse.exists(all, container);
+        new TransactionCheck(new InjectedBeans(container, beans), startingWork, problems).check(all, database);
+    }
+
+    /** Adds the other beans of the container, because a CDI Lite build records only those that use Muster. */
+    private static List<Class<?>> ofApplication(
+            Collection<Class<?>> beans, BeanContainer container, Problems problems) {
+        return Stream.concat(beans.stream(), Callers.candidates(container, problems).stream())
+                .distinct()
+                .filter(type -> !Classes.isOfJdk(type) && !Classes.isOfMuster(type))
+                .sorted(Comparator.comparing(Class::getName))
+                .toList();
     }
 
     @Override

@@ -2,71 +2,103 @@ package io.muster.cdi.service.addon;
 
 import io.muster.bytecode.Classes;
 import io.muster.cdi.Job;
-import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.ClassMembers;
-import io.muster.cdi.extension.model.Overrides;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.model.WriteAnnotations;
+import io.muster.cdi.extension.validation.checks.RepeatedWork;
 import io.muster.cdi.extension.validation.flow.InjectedBeans;
 import io.muster.cdi.extension.validation.flow.ReceiverWalk;
 import io.muster.codes.DeploymentWarnings;
+import io.muster.service.entity.Entities;
+import io.muster.service.entity.EntityRef;
+import io.muster.service.internal.sql.TransactionGuard;
 import io.muster.service.job.JobType;
 import io.muster.service.job.Jobs;
+import io.muster.service.topic.DurableTopic;
+import io.muster.service.workflow.WorkflowExecution;
+import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.Workflows;
-import jakarta.enterprise.event.Observes;
-import jakarta.enterprise.event.TransactionPhase;
-import jakarta.enterprise.inject.Stereotype;
-import jakarta.enterprise.inject.spi.BeanContainer;
-import java.lang.annotation.Annotation;
-import java.lang.reflect.AnnotatedElement;
+import java.lang.classfile.Opcode;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 
 /**
- * Warns of code that enqueues a job or starts a workflow inside a transaction of the container. Such work begins before
- * the commit, and also after a rollback. Annotations are matched by name, because their APIs are optional.
+ * Reports what a rollback would not undo: work that a transaction or an SQL step starts (problem 1160), and a write of a
+ * bean in a transaction that also changes the database (1163).
  */
 final class TransactionCheck {
     private static final Map<Class<?>, Set<String>> STARTS = Map.of(
             Jobs.class, Set.of("enqueue"),
             JobType.class, Set.of("enqueue", "enqueueAll", "reschedule"),
-            Workflows.class, Set.of("start", "startAll", "signalWithStart", "execute"));
+            Workflows.class, Set.of("start", "startAll", "signalWithStart", "execute"),
+            WorkflowExecution.class, Set.of("signal", "request"),
+            WorkflowHandle.class, Set.of("signal", "request"),
+            EntityRef.class, Set.of("tell"),
+            Entities.class, Set.of("tellAll"),
+            DurableTopic.class, Set.of("publish", "publishAll"));
+    private static final Pattern CHANGES_ROWS = Pattern.compile(
+            "(jakarta/persistence|org/hibernate|java/sql)/.*[.](persist|merge|remove|execute(Large)?(Update|Batch))");
 
-    private static final Set<String> ATTRIBUTES =
-            Set.of("jakarta.transaction.Transactional", "jakarta.ejb.TransactionAttribute");
-    private static final Set<String> SESSION_BEANS =
-            Set.of("jakarta.ejb.Stateless", "jakarta.ejb.Stateful", "jakarta.ejb.Singleton");
-    private static final Set<String> INSIDE = Set.of("REQUIRED", "REQUIRES_NEW", "MANDATORY");
-    private static final Set<String> OUTSIDE = Set.of("NOT_SUPPORTED", "NEVER");
-
-    private final Class<?> bean;
+    private final InjectedBeans injected;
+    private final Set<Method> startingWork;
     private final Problems problems;
 
-    /** The transactional method from which the walk has started. */
-    private String origin = "";
-
-    private TransactionCheck(Class<?> bean, Problems problems) {
-        this.bean = bean;
+    TransactionCheck(InjectedBeans injected, Set<Method> startingWork, Problems problems) {
+        this.injected = injected;
+        this.startingWork = startingWork;
         this.problems = problems;
     }
 
-    /** Checks the transactional methods of all beans, if the application has a job or a workflow. */
-    static void check(Collection<Class<?>> beans, List<Class<?>> all, BeanContainer container, Problems problems) {
-        InjectedBeans injected = new InjectedBeans(container, beans);
-        if (beans.stream()
-                .anyMatch(bean -> bean.isAnnotationPresent(Workflow.class) || Overrides.mentions(bean, Job.class))) {
-            all.stream()
-                    .filter(TransactionCheck::mayCallServices)
-                    .forEach(bean -> new TransactionCheck(bean, problems).check(injected));
+    /** Checks some beans. Without a database, the transactions that EJBs have by default do not count. */
+    void check(List<Class<?>> beans, boolean database) {
+        for (Class<?> bean :
+                beans.stream().filter(TransactionCheck::mayCallServices).toList()) {
+            List<Method> methods = ClassMembers.methods(bean).stream()
+                    .filter(method -> !method.isSynthetic()
+                            && (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0)
+                    .sorted(Comparator.comparing(Method::toString))
+                    .toList();
+            List<Method> transactions = new ArrayList<>();
+            Walk shared = new Walk(bean);
+            for (Method method : methods) {
+                TransactionAttribute attribute = TransactionAttribute.of(bean, method);
+                if (RepeatedWork.isSqlStep(bean, method)) {
+                    shared.from(method, "SQL step", true);
+                } else if (attribute.isInside() && (attribute.explicit() || database)) {
+                    shared.from(method, "transaction", attribute.explicit());
+                    transactions.add(method);
+                }
+            }
+            // A walk of its own for each method costs more, and few classes need it.
+            if (shared.changesRows && !shared.writes.isEmpty()) {
+                transactions.forEach(method -> checkBothChanges(bean, method));
+            }
+        }
+    }
+
+    private void checkBothChanges(Class<?> bean, Method method) {
+        Walk own = new Walk(bean);
+        own.from(method, "transaction", TransactionAttribute.of(bean, method).explicit());
+        if (own.changesRows) {
+            own.writes.forEach((call, write) -> own.report(
+                    DeploymentWarnings.WRITE_BESIDE_SQL,
+                    call,
+                    "the write " + write,
+                    ", which also changes the database. A rollback would not undo the write. Inject"
+                            + " io.muster.service.outbox.Outbox, and "
+                            + TransactionGuard.remedy(TransactionGuard.WRITE, "it")
+                            + ". If the write should survive a rollback, call it from another bean's method with"
+                            + " @Transactional(NOT_SUPPORTED)"));
         }
     }
 
@@ -75,110 +107,100 @@ final class TransactionCheck {
         return !Classes.isOfJdk(type) && !Classes.isOfMuster(type) && !Stereotypes.isReplicated(type);
     }
 
-    private void check(InjectedBeans injected) {
-        List<Method> transactional = ClassMembers.methods(bean).stream()
-                .filter(method -> !method.isSynthetic()
-                        && (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0
-                        && INSIDE.contains(attribute(bean, method))
-                        && !observesCompletion(method))
-                .sorted(Comparator.comparing(Method::toString))
-                .toList();
-        ReceiverWalk walk = new ReceiverWalk(injected::of, (_, _, calls) -> calls.forEach(this::inspect), this::follow);
-        for (Method method : transactional) {
+    /** The code that some methods of a bean run in their transactions. It visits each method once. */
+    private final class Walk {
+        /** The calls of writes that have no other finding, each with the name of its write. */
+        final Map<ReceiverWalk.Call, String> writes = new LinkedHashMap<>();
+
+        boolean changesRows;
+
+        private final Class<?> bean;
+        private final ReceiverWalk walk =
+                new ReceiverWalk(injected::of, (_, _, calls) -> calls.forEach(this::inspect), this::follow);
+        private String origin = "";
+        private String kind = "";
+        private boolean explicit;
+        private boolean commitsTells;
+
+        Walk(Class<?> bean) {
+            this.bean = bean;
+        }
+
+        void from(Method method, String kindOfTransaction, boolean isExplicit) {
             origin = bean.getSimpleName() + "." + method.getName();
+            kind = kindOfTransaction;
+            explicit = isExplicit;
+            commitsTells = RepeatedWork.isRpcWith("persisted", bean, method);
             walk.from(bean, method);
         }
-    }
 
-    /** Returns the name of a method's transaction type, or the empty string if it has none. */
-    private static String attribute(Class<?> type, Executable method) {
-        return declared(method).or(() -> declared(type)).orElseGet(() -> {
-            boolean managed = Modifier.isPublic(method.getModifiers())
-                    && annotation(type, SESSION_BEANS).isPresent()
-                    && annotation(type, Set.of("jakarta.ejb.TransactionManagement"))
-                            .filter(management -> value(management).equals("BEAN"))
-                            .isEmpty();
-            return managed ? "REQUIRED" : "";
-        });
-    }
-
-    private static Optional<String> declared(AnnotatedElement element) {
-        return annotation(element, ATTRIBUTES)
-                .or(() -> Stream.of(element.getAnnotations())
-                        .map(Annotation::annotationType)
-                        .filter(type -> type.isAnnotationPresent(Stereotype.class))
-                        .flatMap(type -> annotation(type, ATTRIBUTES).stream())
-                        .findFirst())
-                .map(TransactionCheck::value);
-    }
-
-    private static Optional<Annotation> annotation(AnnotatedElement element, Set<String> names) {
-        return Stream.of(element.getAnnotations())
-                .filter(each -> names.contains(each.annotationType().getName()))
-                .findFirst();
-    }
-
-    private static String value(Annotation annotation) {
-        try {
-            return String.valueOf(annotation.annotationType().getMethod("value").invoke(annotation));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot read " + annotation, e);
+        private boolean follow(ReceiverWalk.Call call, Class<?> receiver, Executable target) {
+            // A reference to a job only names it.
+            if (isAfterCompletion(call)
+                    || (call.use().opcode() == Opcode.INVOKEDYNAMIC && target.isAnnotationPresent(Job.class))) {
+                return false;
+            }
+            if (Stereotypes.isReplicated(receiver) && WriteAnnotations.isWrite(target)) {
+                String write = receiver.getSimpleName() + "." + target.getName();
+                if (explicit && target instanceof Method method && startingWork.contains(method)) {
+                    reportStart(call, "the write " + write + ", which starts work,", TransactionGuard.WRITE);
+                } else {
+                    writes.put(call, write);
+                }
+            }
+            return mayCallServices(receiver)
+                    && (Classes.sameApplication(receiver, bean)
+                            || Classes.rootPackage(receiver.getPackageName())
+                                    .equals(Classes.rootPackage(bean.getPackageName())))
+                    && (call.onThis()
+                            || !TransactionAttribute.of(receiver, target).isApart());
         }
-    }
 
-    private static boolean observesCompletion(Method method) {
-        return Stream.of(method.getParameters())
-                .flatMap(parameter -> Stream.ofNullable(parameter.getAnnotation(Observes.class)))
-                .anyMatch(observes -> observes.during() != TransactionPhase.IN_PROGRESS
-                        && observes.during() != TransactionPhase.BEFORE_COMPLETION);
+        private void inspect(ReceiverWalk.Call call) {
+            String name = call.use().name();
+            if (isAfterCompletion(call)) {
+                return;
+            }
+            changesRows |= CHANGES_ROWS.matcher(call.use().owner() + "." + name).matches();
+            if (STARTS.getOrDefault(call.owner(), Set.of()).contains(name) && !(commitsTells && name.equals("tell"))) {
+                reportStart(call, call.owner().getSimpleName() + "." + name, name);
+            }
+        }
+
+        private void reportStart(ReceiverWalk.Call call, String callee, String name) {
+            report(
+                    DeploymentWarnings.ENQUEUE_IN_TRANSACTION,
+                    call,
+                    callee,
+                    ", so the work can begin before the commit, and also runs after a rollback. Inject"
+                            + " io.muster.service.outbox.Outbox, and "
+                            + TransactionGuard.remedy(
+                                    name, kind.equals("transaction") ? "it" : "outbox.on(step.connection())"));
+        }
+
+        void report(String code, ReceiverWalk.Call call, String callee, String rest) {
+            Class<?> type = call.in().getDeclaringClass();
+            String method = call.in() instanceof Method ? call.in().getName() : "<init>";
+            while (type.isAnonymousClass()) {
+                Method enclosing = type.getEnclosingMethod();
+                method = enclosing == null ? "<init>" : enclosing.getName();
+                type = type.getEnclosingClass();
+            }
+            String where = type.getSimpleName() + "." + method.replaceAll("^lambda\\$|\\$.*", "");
+            problems.places().add(type);
+            problems.report(
+                    Severity.WARNING,
+                    code,
+                    where,
+                    "calls " + callee + " inside "
+                            + (where.equals(origin) ? "its " + kind : "the " + kind + " of " + origin) + rest,
+                    "",
+                    code + where + callee);
+        }
     }
 
     /** Returns whether a call is in the callback of a {@code Synchronization} that runs after the transaction. */
     private static boolean isAfterCompletion(ReceiverWalk.Call call) {
         return call.in().getName().equals("afterCompletion");
-    }
-
-    private boolean follow(ReceiverWalk.Call call, Class<?> receiver, Executable target) {
-        return mayCallServices(receiver)
-                && !isAfterCompletion(call)
-                && (Classes.sameApplication(receiver, bean)
-                        || Classes.rootPackage(receiver.getPackageName())
-                                .equals(Classes.rootPackage(bean.getPackageName())))
-                && (call.onThis() || !OUTSIDE.contains(attribute(receiver, target)));
-    }
-
-    private void inspect(ReceiverWalk.Call call) {
-        String name = call.use().name();
-        if (isAfterCompletion(call)
-                || !STARTS.getOrDefault(call.owner(), Set.of()).contains(name)) {
-            return;
-        }
-        Class<?> type = call.in().getDeclaringClass();
-        String method = call.in() instanceof Method ? call.in().getName() : "<init>";
-        while (type.isAnonymousClass()) {
-            Method enclosing = type.getEnclosingMethod();
-            method = enclosing == null ? "<init>" : enclosing.getName();
-            type = type.getEnclosingClass();
-        }
-        String where = type.getSimpleName() + "." + method.replaceAll("^lambda\\$|\\$.*", "");
-        problems.places().add(type);
-        problems.report(
-                Severity.WARNING,
-                DeploymentWarnings.ENQUEUE_IN_TRANSACTION,
-                where,
-                "calls " + call.owner().getSimpleName() + "." + name + " inside "
-                        + (where.equals(origin) ? "its transaction" : "the transaction of " + origin)
-                        + ", so the work can begin before the commit, and also runs after a rollback. Inject"
-                        + " io.muster.service.outbox.Outbox, and " + remedy(name),
-                "",
-                DeploymentWarnings.ENQUEUE_IN_TRANSACTION + where + name);
-    }
-
-    private static String remedy(String call) {
-        return switch (call) {
-            case "enqueue", "start" -> "call its " + call;
-            case "execute" -> "call its start";
-            default -> "enqueue through it a job that calls " + call;
-        };
     }
 }

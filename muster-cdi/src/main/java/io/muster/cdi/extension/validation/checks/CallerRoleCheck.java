@@ -84,7 +84,9 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
         return runsAtStart(type, method)
                 || has(RETRY)
                 || isCached()
-                || (method instanceof Method named && Roles.isLivenessCheck(type, named));
+                || (method instanceof Method named
+                        && (Roles.isLivenessCheck(type, named)
+                                || RepeatedWork.advice(type, named, "").isPresent()));
     }
 
     /** Returns whether a call may be a step of a pipeline that repeats a write. */
@@ -125,6 +127,11 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                             + " that is a parameter of this method");
         }
         List<Site> path = call.site().path();
+        if (repeatable && !isWithoutKey(flow, path)) {
+            RepeatedWork.advice(type, named, callee)
+                    .filter(_ -> !RepeatedWork.usesResult(flow, call) && !RepeatedWork.passesOffset(flow, call))
+                    .ifPresent(advice -> warn.accept(DeploymentWarnings.RETRIED_WRITE, advice));
+        }
         if (call.effect().write() && !(inRequest && new OptionBlocks(flow.sites()).innermost(path) < 0)) {
             // A key around the whole pipeline is gone when a later attempt begins on another thread.
             IntStream.range(0, path.size() - 1)
@@ -213,6 +220,14 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                             || CallTable.verdict(use.owner(), use.method()).alwaysDiffers());
             return !draws
                     && code.stream().anyMatch(each -> isOption(each, "key|optionalKey"))
+                    && isOption(code.get(step.index()), "run|call");
+        });
+    }
+
+    private static boolean isWithoutKey(DataFlow flow, List<Site> path) {
+        return path.stream().anyMatch(step -> {
+            List<Instruction> code = flow.sites().around(step);
+            return code.stream().anyMatch(each -> isOption(each, "withoutKey"))
                     && isOption(code.get(step.index()), "run|call");
         });
     }

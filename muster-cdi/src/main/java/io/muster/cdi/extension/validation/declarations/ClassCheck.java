@@ -2,7 +2,6 @@ package io.muster.cdi.extension.validation.declarations;
 
 import io.muster.cdi.Activity;
 import io.muster.cdi.ClusterEntity;
-import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.Write;
@@ -258,7 +257,7 @@ final class ClassCheck {
     }
 
     /**
-     * Reports entity, workflow, activity and job annotations in a class with a {@code @Replicated} method. The services
+     * Reports entity, workflow and activity annotations in a class with a {@code @Replicated} method. The services
      * themselves look only for {@code @Replicated} on the class.
      */
     private void serviceAnnotations() {
@@ -275,12 +274,6 @@ final class ClassCheck {
                         DeploymentErrors.ACTIVITY_MISPLACED,
                         at(method),
                         "is an activity in a replicated bean. Move it to another bean");
-            }
-            if (method.isAnnotationPresent(Job.class)) {
-                problems.error(
-                        DeploymentErrors.JOB_MISPLACED,
-                        at(method),
-                        "is a job in a replicated bean. Move it to another bean");
             }
         }
     }

@@ -81,6 +81,11 @@ public final class CallModel {
 
     /** Calls a lambda. If it takes more arguments than are given, the last one is repeated. */
     public Value apply(Context context, HeapObject.Lambda lambda, List<Value> given) throws IOException {
+        ClassFile.Use made = flow.sites().use(lambda.site());
+        if (flow.isCaller() && made != null && made.descriptor().contains(")Lio/muster/service/job/JobMethod")) {
+            // The reference only names a job.
+            return Value.NONE;
+        }
         ClassFile.Use target = lambda.target();
         boolean constructs = target.opcode() == Opcode.NEW;
         List<Value> arguments = new ArrayList<>();
