@@ -21,6 +21,7 @@
     <module>quarkus4</module>
     <module>war</module>
     <module>weld</module>
+    <module>orders-helidon</module>
     <module>orders-quarkus</module>
     <module>orders-war</module>
     <module>suite</module>
@@ -47,6 +48,9 @@
     <payara7.version>7.2026.12</payara7.version>
     <weld6.version>6.0.5.Final</weld6.version>
     <persistence-api.version>3.2.0</persistence-api.version>
+    <hibernate.version>7.4.17.Final</hibernate.version>
+    <jboss-logging.version>3.6.3.Final</jboss-logging.version>
+    <resource-api.version>2.1.0</resource-api.version>
     <ejb-api.version>4.0.1</ejb-api.version>
     <war-plugin.version>3.5.1</war-plugin.version>
   </properties>

@@ -85,6 +85,19 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
+      <artifactId>muster-runtimes-orders-helidon</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
       <artifactId>muster-runtimes-orders-quarkus</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

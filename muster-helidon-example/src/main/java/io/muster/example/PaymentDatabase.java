@@ -19,11 +19,13 @@ public class PaymentDatabase {
     static final String NAME = "payments";
 
     /** Runs on each new connection, so the database may start after the nodes. They would race without the lock. */
-    private static final String SCHEMA = "do $$ begin if to_regclass('checkout') is null then"
+    private static final String SCHEMA = "do $$ begin if to_regclass('purchase') is null then"
             + " perform pg_advisory_xact_lock(hashtext('payment'));"
             + " create table if not exists payment (order_id text not null, kind text not null, cents bigint not null);"
             + " create index if not exists payment_order on payment (order_id);"
-            + " create table if not exists checkout (id text primary key, cents bigint not null); end if; end $$";
+            + " create table if not exists checkout (id text primary key, cents bigint not null);"
+            + " create table if not exists purchase (id text unique, seat int unique, primary key (id, seat));"
+            + " end if; end $$";
 
     /** Called by the container. */
     public PaymentDatabase() {}

@@ -4,6 +4,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
 import jakarta.enterprise.inject.spi.Extension;
 import jakarta.enterprise.inject.spi.ProcessAnnotatedType;
+import java.util.Set;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
@@ -11,6 +12,8 @@ import org.eclipse.microprofile.config.ConfigProvider;
  * {@code muster.sql.data-source} in its configuration.
  */
 public class PaymentsExtension implements Extension {
+    private static final Set<Class<?>> WITH_DATABASE = Set.of(Checkouts.class, Seats.class, SeatResource.class);
+
     private boolean database;
 
     /** Called by the container. */
@@ -32,8 +35,8 @@ public class PaymentsExtension implements Extension {
         }
     }
 
-    void offerCheckouts(@Observes ProcessAnnotatedType<Checkouts> event) {
-        if (!database) {
+    void offerWithDatabase(@Observes ProcessAnnotatedType<?> event) {
+        if (!database && WITH_DATABASE.contains(event.getAnnotatedType().getJavaClass())) {
             event.veto();
         }
     }

@@ -7,6 +7,7 @@ import io.muster.service.management.ManagementClient;
 import io.muster.service.outbox.OutboxDeadLetter;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.testing.process.Await;
+import io.muster.testing.process.NodeClient;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.PostgresServer;
 import io.muster.testing.process.ProcessCluster;
@@ -14,6 +15,7 @@ import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +101,27 @@ class RepairsIT {
             assertTrue(letter.target().equals("order/c2") && letter.waiting() == 1, letter::toString);
             operator.outboxOperations().drop(letter.id());
             Await.until("the mail", TIMEOUT, () -> kinds(sink, "c2").contains("mail"));
+        }
+    }
+
+    @Test
+    void aSeatIsSoldOnlyIfItsRowCommits() throws Exception {
+        try (PostgresServer postgres = PostgresServer.start();
+                ProcessCluster cluster = ProcessCluster.start(
+                        1, directory, ExampleNodes.command(ACCESS, "-Dexample.jdbc.url=" + postgres.jdbcUrl()))) {
+            NodeClient http = cluster.node("n1").http();
+
+            assertEquals(
+                    List.of(200, 200, 409, 409, 400),
+                    Stream.of("7/ann", "7/ann", "7/bob", "8/ann", "0/ann")
+                            .map(path -> http.put("/seats/" + path, "").code())
+                            .toList());
+
+            Await.until(
+                    "the sale",
+                    TIMEOUT,
+                    () -> http.get("/seats/7").field("sold").equals("true"));
+            assertEquals("false", http.get("/seats/8").field("sold"));
         }
     }
 

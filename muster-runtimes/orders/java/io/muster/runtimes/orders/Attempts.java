@@ -1,7 +1,6 @@
 package io.muster.runtimes.orders;
 
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceContext;
 import jakarta.transaction.Transactional;
@@ -15,5 +14,11 @@ public class Attempts {
     @Transactional(Transactional.TxType.REQUIRES_NEW)
     public void note(String text) {
         entities.persist(new Payment(text));
+    }
+
+    /** Stores a row in the caller's transaction. */
+    @Transactional
+    public void join(String purpose) {
+        entities.persist(new Payment(purpose));
     }
 }

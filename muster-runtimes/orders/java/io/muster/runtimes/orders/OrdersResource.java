@@ -2,6 +2,7 @@ package io.muster.runtimes.orders;
 
 import io.muster.service.entity.Entities;
 import io.muster.service.job.Jobs;
+import io.muster.service.queue.Queues;
 import io.muster.service.workflow.Workflows;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
@@ -32,6 +33,15 @@ public class OrdersResource {
     @Inject
     Entities<Wallet> wallets;
 
+    @Inject
+    Seats seats;
+
+    @Inject
+    Ledger ledger;
+
+    @Inject
+    Queues queues;
+
     @GET
     @Produces("text/plain")
     public String call(@PathParam("operation") String operation, @PathParam("argument") String argument) {
@@ -57,7 +67,26 @@ public class OrdersResource {
             case "linger" -> jobs.enqueue(Payments::linger, id).join(TIMEOUT);
             case "tell" -> wallets.ref(id).tell(wallet -> wallet.deposit(id));
             case "deposit" -> wallets.get(id).deposit("second " + id);
+            case "buy" -> buy(new Sale(id.split("@", -1)[0], id.split("@", -1)[1]));
+            case "buyers" -> seats.buyers();
+            case "pause" -> {
+                queues.pause(id);
+                yield id;
+            }
+            case "resume" -> {
+                queues.resume(id);
+                yield id;
+            }
             default -> throw new IllegalArgumentException(operation);
         };
+    }
+
+    private boolean buy(Sale sale) {
+        if (!seats.hold(sale.seat(), sale.order())) {
+            return false;
+        }
+        pauses.hold("held", sale.order());
+        ledger.record(sale);
+        return true;
     }
 }

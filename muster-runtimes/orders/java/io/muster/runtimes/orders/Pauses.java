@@ -1,17 +1,14 @@
 package io.muster.runtimes.orders;
 
-import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.annotation.Resource;
+import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
-import jakarta.persistence.EntityManager;
-import jakarta.persistence.PersistenceContext;
-import jakarta.transaction.Transactional;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Holds transactions just before or just after their commit, until the suite kills the process. */
 @ApplicationScoped
@@ -54,7 +51,8 @@ public class Pauses {
         });
     }
 
-    private void hold(String point, String id) {
+    /** Holds the calling thread if its id is that of a point, and is armed. */
+    public void hold(String point, String id) {
         if (point.equals(id) && armed.contains(id)) {
             reached.add(id);
             new CompletableFuture<Void>().join();

@@ -19,7 +19,22 @@ enum Platform {
     HELIDON {
         @Override
         List<String> command(Server server) throws IOException {
-            return onClassPath(server, "helidon", "io.helidon.Main");
+            if (server.database().isEmpty()) {
+                return onClassPath(server, "helidon", "io.helidon.Main");
+            }
+            return List.of(
+                    server.java(),
+                    "-Dserver.host=127.0.0.1",
+                    "-Dserver.port=" + server.httpPort(),
+                    "-Dorders.url=" + server.database().orElseThrow(),
+                    // Narayana would otherwise open two ports.
+                    "-DCoordinatorEnvironmentBean.transactionStatusManagerEnable=false",
+                    "-DCoreEnvironmentBean.processImplementationClassName="
+                            + "com.arjuna.ats.internal.arjuna.utils.UuidProcessId",
+                    "-cp",
+                    built("orders-helidon", "orders.jar") + File.pathSeparator + built("orders-helidon", "libs")
+                            + File.separator + "*",
+                    "io.helidon.Main");
         }
     },
     QUARKUS {
