@@ -75,8 +75,7 @@ public final class ClusterFormation implements StartupPhase {
     private boolean member;
     // Whether a member knows this node by other data, or has lost data itself.
     private boolean afterLoss;
-    // Whether a peer's catalog has had a leader.
-    private boolean running;
+
     private long now;
 
     /**
@@ -174,10 +173,6 @@ public final class ClusterFormation implements StartupPhase {
      * catalog begins the groups later. The previous release has no catalog.
      */
     private IntPredicate foundedGroups() {
-        // With a first entry, two restarted nodes could elect each other beside the one that has the state.
-        if (running && config.storage().dataDirectory() == null) {
-            return _ -> false;
-        }
         List<Long> builds = heard.values().stream()
                 .filter(Answer::bootstraps)
                 .map(Answer::groups)
@@ -309,12 +304,13 @@ public final class ClusterFormation implements StartupPhase {
             knownSince = cluster.known() ? knownSince : now;
             cluster = who.cluster();
             member |= who.info().knowsPeer();
-            running |= who.info().groupTerms().containsKey(GroupIds.CATALOG);
+
             // As initial voters, a majority of wiped nodes could elect an empty leader. Nodes without storage start
-            // over.
-            afterLoss |= config.storage().dataDirectory() != null
-                    && (who.info().peerDirectoryId() != 0
-                            || who.info().requestedAdmission().isQuarantined());
+            // over unless a catalog has had a leader.
+            afterLoss |= config.storage().dataDirectory() == null
+                    ? who.info().groupTerms().containsKey(GroupIds.CATALOG)
+                    : who.info().peerDirectoryId() != 0
+                            || who.info().requestedAdmission().isQuarantined();
         }
     }
 

@@ -110,7 +110,7 @@ public final class GenerationChanges {
                 ? null
                 : Membership.decode(members).member(node.ports().self());
         long directory = self == null ? 0 : MemberInfo.of(self).directoryId();
-        return directory != 0 && node.ports().peerAdmission().refersToThisDirectory(group, directory);
+        return directory != 0 && node.ports().peerAdmission().bootstraps(group, directory);
     }
 
     /** Returns the rest of the change, which must follow the replica's last writes to the log. */

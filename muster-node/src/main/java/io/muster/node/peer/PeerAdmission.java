@@ -193,7 +193,7 @@ public final class PeerAdmission implements HandshakePolicy {
 
     /** Returns whether this node has formed its cluster in this run. */
     public boolean hasJustFounded() {
-        return !metadata.current().joins() && metadata.current().starts() == 1;
+        return !metadata.current().joins() && metadata.current().starts() <= 1;
     }
 
     /** Stores that this node has been ready, provided that all its groups have recorded its directory. */
