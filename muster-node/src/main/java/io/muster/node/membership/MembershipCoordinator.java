@@ -268,8 +268,10 @@ public final class MembershipCoordinator {
             answer.accept(new MembershipException(
                     MembershipException.Reason.PENDING, "the members are creating their catalog: try again"));
         } else if (losesQuorum(changes)) {
-            answer.accept(impossible("most of the remaining voters do not answer, so the change could never complete."
-                    + " Remove those first"));
+            answer.accept(new MembershipException(
+                    MembershipException.Reason.NO_MAJORITY,
+                    "most of the remaining voters do not answer, so the change could never complete."
+                            + " Remove those first"));
         } else {
             asked.put(++requests, answer);
             replica.accept(new Input.MembershipAsked(requests, changes));

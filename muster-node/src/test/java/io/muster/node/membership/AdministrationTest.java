@@ -194,7 +194,9 @@ class AdministrationTest extends WithCluster {
                 () -> leader.status().members().stream()
                         .anyMatch(member -> member.state() == Member.State.UNREACHABLE));
         assertRefused(
-                Reason.NO_MAJORITY, "1 of the voters", () -> of(leader).remove(follower.id(), Duration.ofSeconds(2)));
+                Reason.NO_MAJORITY,
+                "Remove those first",
+                () -> of(leader).remove(follower.id(), Duration.ofSeconds(2)));
         of(leader).remove(dead.id(), Cluster.TIMEOUT);
         assertEquals(2, follower.write("two are a cluster of two"));
     }
