@@ -151,6 +151,7 @@ class RollingReleaseTest {
         for (int i = 0; i < 3; i++) {
             start(i, OldShelf.class);
         }
+        nodes.get(0).get(Cluster.class).when().online().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         nodes.get(0).get(OldShelf.class).put(1);
         for (int i = 0; i < 3; i++) {
             Cluster cluster = release(i, OldShelf.class, Visitors.class).get(Cluster.class);
@@ -158,7 +159,7 @@ class RollingReleaseTest {
             ClusterStatus status = cluster.status("visitors");
             if (i == 0) {
                 assertNull(status.leaderId());
-                assertTrue(String.valueOf(status.warning()).contains("starts when"), status::toString);
+                assertTrue(String.valueOf(status.warning()).contains("has not begun"), status::toString);
             }
         }
         assertEquals(1, nodes.get(1).get(Visitors.class).add());

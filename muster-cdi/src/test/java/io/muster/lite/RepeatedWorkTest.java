@@ -157,7 +157,7 @@ class RepeatedWorkTest {
         @Job(retries = 3)
         @Replicated
         public int add() {
-return ++count;
+            return ++count;
         }
     }
 

@@ -384,8 +384,7 @@ final class BackupTest {
     void aRestoredBackupIsReplicatedEvenIfThePeerListHasNoNodeIds() {
         restore("new2", backupOfOneTransfer());
         String peers = ports.address(0) + "," + ports.address(1) + "," + ports.address(2);
-        start(member("new", 2).peers(peers)).awaitLeader(TIMEOUT);
-        IntStream.of(1, 3).forEach(number -> start(member("new", number).peers(peers)));
+        IntStream.of(2, 1, 3).forEach(number -> start(member("new", number).peers(peers)));
         assertRestored();
     }
 

@@ -157,12 +157,17 @@ class DnsBootstrapTest extends WithCluster {
                         && member.reason().contains("waiting for an answer from [127.0.0.4:"));
     }
 
-    /** Peer lists and DNS may still contain the addresses of former nodes. */
+    /** The address may be that of a former node, but also that of a member behind a firewall. */
     @Test
-    void clusterFormsEvenIfDnsAlsoListsAnAddressThatNeverAnswers() {
+    void clusterFormsOnceDnsNoLongerListsAnAddressThatNeverAnswers() {
         cluster = Cluster.of(directory, 3).byName(this::resolve);
         records = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.0.77");
         cluster.startFirst(3);
+        Await.until(
+                "they wait",
+                () -> cluster.running().stream()
+                        .allMatch(member -> member.reason().contains("waiting for an answer from [127.0.0.77:")));
+        records = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
         cluster.leader().write("one");
         cluster.converge();
         cluster.running().forEach(node -> assertEquals(List.of("one"), node.local(), node.id()));

@@ -53,7 +53,7 @@ class FormationTest extends WithCluster {
 
     @Test
     void tenNodesThatKnowOneAddressFindEachOther() {
-        cluster = Cluster.of(directory, 10).initialVoters(1);
+        cluster = Cluster.of(directory, 10).initialVoters(2).with("muster.autopilot.min-voters", "10");
         cluster.startFirst(10);
         awaitMembers(10, 10);
         cluster.stop(9);

@@ -19,8 +19,16 @@ import org.junit.jupiter.api.Test;
 class JoiningTest extends WithCluster {
     private void startThree(int places) {
         cluster = Cluster.of(directory, places).initialVoters(3);
+        startFounders();
+    }
+
+    /** The founders are ready once the catalog decides, and only then does a removed one return by itself. */
+    private void startFounders() {
         cluster.startFirst(3);
         cluster.leader().write("before");
+        Await.until(
+                "they are ready",
+                () -> cluster.running().stream().allMatch(each -> each.status().ready()));
     }
 
     private static Member.Role role(Cluster.Member seenBy, String id) {
@@ -102,11 +110,13 @@ class JoiningTest extends WithCluster {
     /** A node must accept a leader that its own log does not list yet (Raft thesis, section 4.1). */
     @Test
     void returningNodeFollowsALeaderThatJoinedInItsAbsence() {
-        startThree(4);
+        cluster = Cluster.of(directory, 4).initialVoters(3).with("muster.autopilot.dead-after", "never");
+        startFounders();
         int away = cluster.indexOf(cluster.others(cluster.leader()).get(0));
         cluster.stop(away);
         Cluster.Member fourth = cluster.start(3);
-        awaitRole("n4", Member.Role.VOTER);
+        awaitRole("n4", Member.Role.LEARNER);
+        cluster.leader().node().administration().promote("n4", Cluster.TIMEOUT);
         cluster.leader().node().administration().transfer(Cluster.GROUP, "n4", Cluster.TIMEOUT);
         Await.until("n4 leads", () -> fourth.leadingTerm() > 0);
         fourth.write("by n4");
@@ -119,9 +129,8 @@ class JoiningTest extends WithCluster {
     @Test
     void deadVoterIsRemovedOnlyAfterAReplacementHasJoined() {
         cluster = Cluster.of(directory, 4).initialVoters(3).with("muster.autopilot.dead-after", "1s");
-        cluster.startFirst(3);
+        startFounders();
         Cluster.Member leader = cluster.leader();
-        leader.write("before");
         int dead = cluster.indexOf(cluster.others(leader).get(0));
         cluster.stop(dead);
         cluster.start(3);

@@ -428,7 +428,6 @@ class CreatedGroupsTest extends WithCluster {
         Directories.wipe(cluster.data(1));
         Directories.wipe(cluster.data(2));
         DataDirectory.at(cluster.data(0)).unsafeNewCluster(ForcedRecoveryTest.YES);
-        cluster.initialVoters(1);
         cluster.startFirst(3);
         for (int i = 0; i < 3; i++) {
             assertEquals(5, read(on(i)));

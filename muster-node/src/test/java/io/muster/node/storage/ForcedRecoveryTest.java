@@ -90,7 +90,6 @@ public class ForcedRecoveryTest extends WithCluster {
         NewCluster made = data.unsafeNewCluster(YES);
         assertTrue(made.groups().getFirst().lastIndex() > LINES, made::toString);
         assertEquals(List.of(), data.verify());
-        cluster.initialVoters(1);
         Cluster.Member left = cluster.start(0);
         assertEquals(LINES + 1, left.write("alone"));
         lines.add("alone");
@@ -102,7 +101,7 @@ public class ForcedRecoveryTest extends WithCluster {
         String warning = String.valueOf(left.status().warning());
         assertTrue(warning.startsWith("MUSTER-0606") && warning.contains(made.formerId()), warning);
 
-        Cluster.Member fresh = cluster.start(1);
+        Cluster.Member fresh = cluster.initialVoters(1).start(1);
         cluster.awaitVoters(2);
         assertEquals(lines, fresh.read());
         assertNull(fresh.status().warning());
@@ -125,10 +124,9 @@ public class ForcedRecoveryTest extends WithCluster {
         Directories.wipe(cluster.data(1));
         DataDirectory data = DataDirectory.at(cluster.data(0));
         String first = data.unsafeNewCluster(YES).clusterId();
-        cluster.initialVoters(1);
         cluster.start(0);
         cluster.awaitVoters(1);
-        cluster.start(1);
+        cluster.initialVoters(1).start(1);
         cluster.awaitVoters(2);
         cluster.stop(1);
         cluster.stop(0);

@@ -421,7 +421,7 @@ class OfflineDataDirectoryTest extends WithCluster {
         cluster.stop(0);
         List<DataDirectory.Entry> commands = new ArrayList<>();
         used.dump(entry -> {
-            if (entry.kind().equals("COMMAND")) {
+            if (entry.kind().equals("COMMAND") && entry.group() != GroupIds.CATALOG) {
                 commands.add(entry);
             }
         });

@@ -36,18 +36,24 @@ class SnapshotTest {
     @Test
     void aLargeCyclicGraphIsTransferredToANewNode() throws Exception {
         try (FreePort first = FreePort.lease();
-                FreePort second = FreePort.lease();
-                MusterNode node =
-                        RingNode.builder("n1", first.number(), directory).start()) {
-            snapshotRing(node);
-            String joined = OtherJvm.run(
-                    directory,
-                    RingNode.class,
-                    "n2",
-                    "" + second.number(),
-                    directory.toString(),
-                    "127.0.0.1:" + first.number());
-            assertTrue(joined.contains(FOUND), joined);
+                FreePort second = FreePort.lease()) {
+            try (MusterNode alone =
+                    RingNode.builder("n1", first.number(), directory).start()) {
+                snapshotRing(alone);
+            }
+            String peers = "n1=127.0.0.1:" + first.number() + ",n2=127.0.0.1:" + second.number();
+            try (MusterNode _ = RingNode.builder("n1", first.number(), directory)
+                    .peers(peers)
+                    .start()) {
+                String joined = OtherJvm.run(
+                        directory,
+                        RingNode.class,
+                        "n2",
+                        "" + second.number(),
+                        directory.toString(),
+                        "127.0.0.1:" + first.number());
+                assertTrue(joined.contains(FOUND), joined);
+            }
         }
     }
 
