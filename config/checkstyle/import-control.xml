@@ -525,5 +525,7 @@
     <allow pkg="io.opentelemetry"/>
     <allow pkg="org.postgresql"/>
     <allow pkg="io.smallrye.mutiny"/>
+    <allow pkg="com.zaxxer.hikari"/>
+    <allow pkg="io.helidon.integrations.cdi.jpa"/>
   </subpackage>
 </import-control>

@@ -57,8 +57,8 @@ public @interface Activity {
     String timeout() default "5m";
 
     /**
-     * {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} If the data
-     * source takes part in JTA, so does all work in the step's JTA transaction.
+     * {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} If the
+     * data source takes part in JTA, so does all work in the step's JTA transaction.
      */
     @Nonbinding
     boolean sql() default false;

@@ -67,8 +67,8 @@ public @interface Job {
     String timeout() default "5m";
 
     /**
-     * {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} If the data
-     * source takes part in JTA, so does all work in the step's JTA transaction.
+     * {@return whether the SQL on {@code ActivityContext.connection()} commits exactly once, with the outcome} If the
+     * data source takes part in JTA, so does all work in the step's JTA transaction.
      */
     boolean sql() default false;
 }

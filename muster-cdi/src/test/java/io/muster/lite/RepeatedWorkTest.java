@@ -14,6 +14,7 @@ import io.muster.service.topic.TopicMessage;
 import io.muster.service.workflow.ActivityContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -66,6 +67,11 @@ class RepeatedWorkTest {
         }
 
         @Job(retries = 3)
+        public void onlyATimeout(String item) {
+            CallOptions.within(Duration.ofSeconds(1)).run(() -> sales.sell(item));
+        }
+
+        @Job(retries = 3)
         public void byReference(List<String> items) {
             items.forEach(sales::mark);
         }
@@ -98,6 +104,21 @@ class RepeatedWorkTest {
             for (String item : items) {
                 CallOptions.key(step.key() + "/" + item).run(() -> sales.sell(item));
             }
+        }
+
+        @Job(retries = 3)
+        public void timed(String item) {
+            long now = System.currentTimeMillis();
+            CallOptions.key(step.key()).ignoringArguments().run(() -> sales.count(now, item));
+        }
+
+        @Job(retries = 3)
+        public void viaHelper(String item) {
+            options().run(() -> sales.sell(item));
+        }
+
+        private CallOptions options() {
+            return CallOptions.key(step.key());
         }
 
         @Job(retries = 3)
@@ -139,7 +160,7 @@ class RepeatedWorkTest {
     @Test
     void aWriteWithoutAKeyIsRefused() {
         assertEquals(
-                Stream.of("byReference", "dropsTheResult", "job", "logsTheOffset")
+                Stream.of("byReference", "dropsTheResult", "job", "logsTheOffset", "onlyATimeout")
                         .map(method -> "warning MUSTER-1143 Wrong." + method)
                         .toList(),
                 heads("warn", Sales.class, Wrong.class).stream().sorted().toList());

@@ -182,6 +182,11 @@ class TransactionCheckTest {
             update.executeUpdate();
         }
 
+        public void storesAndRefers(EntityManager entities, List<String> addresses) {
+            entities.persist(addresses);
+            addresses.forEach(members::leave);
+        }
+
         public void onlyReads(EntityManager entities, String address) {
             members.leave(entities.find(String.class, address));
         }
@@ -212,6 +217,7 @@ class TransactionCheckTest {
                         "warning MUSTER-1160 Office.joins",
                         "warning MUSTER-1160 Office.publishes",
                         "warning MUSTER-1160 Office.signals",
+                        "warning MUSTER-1163 Office.storesAndRefers",
                         "warning MUSTER-1163 Office.storesFirst",
                         "warning MUSTER-1163 Office.storesLast"),
                 heads("warn", Mailer.class, Members.class, Audit.class, Office.class).stream()

@@ -103,7 +103,8 @@ final class JobBinding implements ServiceBinding {
             refuse(
                     bean,
                     method,
-                    "is a write, which Muster repeats until it is applied once. Remove retries, timeout, totalTimeout and sql",
+                    "is a write, which Muster repeats until it is applied once. Remove retries, timeout,"
+                            + " totalTimeout and sql",
                     inspection);
             return;
         }

@@ -9,6 +9,7 @@ import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
+import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import jakarta.transaction.Transactional;
@@ -18,6 +19,8 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -70,8 +73,28 @@ final class JtaTransactions implements Transactions {
     }
 
     @Override
-    public void beforeCommit(Runnable listener) {
-        registry.registerInterposedSynchronization(new Listener(listener, _ -> {}));
+    public BooleanSupplier watchEnd() {
+        if (!(control instanceof Demarcation(TransactionManager manager))) {
+            // Without the manager, only a commit announces itself.
+            AtomicBoolean committing = new AtomicBoolean();
+            registry.registerInterposedSynchronization(new Listener(() -> committing.set(true), _ -> {}));
+            return committing::get;
+        }
+        try {
+            Transaction transaction = manager.getTransaction();
+            return () -> hasBegunToEnd(transaction);
+        } catch (SystemException e) {
+            throw new IllegalStateException("the transaction manager has failed", e);
+        }
+    }
+
+    private static boolean hasBegunToEnd(Transaction transaction) {
+        try {
+            int status = transaction.getStatus();
+            return status != Status.STATUS_ACTIVE && status != Status.STATUS_MARKED_ROLLBACK;
+        } catch (SystemException e) {
+            return false;
+        }
     }
 
     @Override

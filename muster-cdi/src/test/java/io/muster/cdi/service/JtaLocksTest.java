@@ -43,7 +43,7 @@ import javax.sql.XAConnection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.xa.PGXADataSource;
 
 /** Locks, schedules and singletons inside the transactions of Narayana. */
@@ -206,14 +206,15 @@ class JtaLocksTest {
 
     /** Narayana calls the listener that is registered last first, so each order is tried. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aNewTransactionGetsAClosedLockOnlyAfterTheCommit(boolean listensFirst, Sim sim) throws Exception {
+    @CsvSource({"false,false", "true,false", "false,true", "true,true"})
+    void aNewTransactionGetsAClosedLockOnlyAfterTheEnd(boolean listensFirst, boolean commits, Sim sim)
+            throws Exception {
         ClusterLock lock = sim.bean("n1", Locks.class).lock("a");
         Callable<Boolean> use = () -> {
             lock.tryAcquire().orElseThrow().close();
             return true;
         };
-        CompletableFuture<Boolean> afterCommit = new CompletableFuture<>();
+        CompletableFuture<Boolean> afterEnd = new CompletableFuture<>();
         Runnable listen = () -> new Narayana().registry().registerInterposedSynchronization(new Synchronization() {
             @Override
             public void beforeCompletion() {}
@@ -222,14 +223,15 @@ class JtaLocksTest {
             public void afterCompletion(int status) {
                 try {
                     Transaction ended = MANAGER.suspend();
-                    afterCommit.complete(Narayana.inNew(use) && ended != null);
+                    afterEnd.complete(Narayana.inNew(use) && ended != null);
                 } catch (Exception e) {
-                    afterCommit.completeExceptionally(e);
+                    afterEnd.completeExceptionally(e);
                 }
             }
         });
 
-        Narayana.inNew(() -> {
+        MANAGER.begin();
+        try {
             Optional.of(listen).filter(_ -> listensFirst).ifPresent(Runnable::run);
             use.call();
             Optional.of(listen).filter(_ -> !listensFirst).ifPresent(Runnable::run);
@@ -237,10 +239,16 @@ class JtaLocksTest {
                     "MUSTER-0815",
                     assertThrows(ServiceException.class, () -> Narayana.inNew(use))
                             .code());
-            return use.call();
-        });
+            use.call();
+        } finally {
+            if (commits) {
+                MANAGER.commit();
+            } else {
+                MANAGER.rollback();
+            }
+        }
 
-        assertTrue(afterCommit.getNow(false));
+        assertTrue(afterEnd.getNow(false));
     }
 
     @Test

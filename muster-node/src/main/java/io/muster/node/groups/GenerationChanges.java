@@ -52,8 +52,8 @@ public final class GenerationChanges {
     }
 
     /**
-     * Returns the terms of the catalog and of the static groups beyond their first generation, by id, if they have had a
-     * leader. A member that starts asks for them, and so need not halt. The latest come first if there are too many.
+     * Returns the terms of the catalog and of the static groups beyond their first generation, by id, if they have had
+     * a leader. A member that starts asks for them, and so need not halt. The latest come first if there are too many.
      */
     public static Map<Integer, Long> established(GroupTable table) {
         return table.staticGroups().values().stream()

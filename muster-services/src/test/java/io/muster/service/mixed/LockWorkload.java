@@ -2,6 +2,8 @@ package io.muster.service.mixed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.Services;
 import io.muster.service.lock.ClusterLock;
 import io.muster.service.lock.Held;
@@ -66,6 +68,11 @@ final class LockWorkload implements Workload {
         Held again;
         var inner = first.token() % 2 == 0 ? ThreadTransactions.open() : null;
         try (inner) {
+            again = lock.acquire(WAIT);
+        } catch (ServiceException e) {
+            if (!e.code().equals(ServiceCodes.HOLD_PASSED_ON)) {
+                throw e;
+            }
             again = lock.acquire(WAIT);
         }
         if (again.token() == first.token()) {

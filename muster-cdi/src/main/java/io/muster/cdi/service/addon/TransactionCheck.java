@@ -1,13 +1,15 @@
 package io.muster.cdi.service.addon;
 
+import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
-import io.muster.cdi.Job;
+import io.muster.bytecode.MethodBody;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.cdi.extension.validation.checks.RepeatedWork;
+import io.muster.cdi.extension.validation.flow.CopyObjects;
 import io.muster.cdi.extension.validation.flow.InjectedBeans;
 import io.muster.cdi.extension.validation.flow.ReceiverWalk;
 import io.muster.codes.DeploymentWarnings;
@@ -26,15 +28,18 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Reports what a rollback would not undo: work that a transaction or an SQL step starts (problem 1160), and a write of a
- * bean in a transaction that also changes the database (1163).
+ * Reports what a rollback would not undo: work that a transaction or an SQL step starts (problem 1160), and a write of
+ * a bean in a transaction that also changes the database (1163).
  */
 final class TransactionCheck {
     private static final Map<Class<?>, Set<String>> STARTS = Map.of(
@@ -114,9 +119,11 @@ final class TransactionCheck {
 
         boolean changesRows;
 
+        /** The method references that only name a job. */
+        private final Set<ReceiverWalk.Call> jobNames = new HashSet<>();
+
         private final Class<?> bean;
-        private final ReceiverWalk walk =
-                new ReceiverWalk(injected::of, (_, _, calls) -> calls.forEach(this::inspect), this::follow);
+        private final ReceiverWalk walk = new ReceiverWalk(injected::of, this::inspect, this::follow);
         private String origin = "";
         private String kind = "";
         private boolean explicit;
@@ -135,9 +142,7 @@ final class TransactionCheck {
         }
 
         private boolean follow(ReceiverWalk.Call call, Class<?> receiver, Executable target) {
-            // A reference to a job only names it.
-            if (isAfterCompletion(call)
-                    || (call.use().opcode() == Opcode.INVOKEDYNAMIC && target.isAnnotationPresent(Job.class))) {
+            if (isAfterCompletion(call) || jobNames.contains(call)) {
                 return false;
             }
             if (Stereotypes.isReplicated(receiver) && WriteAnnotations.isWrite(target)) {
@@ -156,13 +161,23 @@ final class TransactionCheck {
                             || !TransactionAttribute.of(receiver, target).isApart());
         }
 
+        private void inspect(Executable method, MethodBody body, List<ReceiverWalk.Call> calls) {
+            for (ReceiverWalk.Call call : calls) {
+                if (call.use().opcode() == Opcode.INVOKEDYNAMIC && namesOnlyAJob(body, call.use())) {
+                    jobNames.add(call);
+                }
+                inspect(call);
+            }
+        }
+
         private void inspect(ReceiverWalk.Call call) {
             String name = call.use().name();
             if (isAfterCompletion(call)) {
                 return;
             }
-            changesRows |= CHANGES_ROWS.matcher(call.use().owner() + "." + name).matches();
-            if (STARTS.getOrDefault(call.owner(), Set.of()).contains(name) && !(commitsTells && name.equals("tell"))) {
+            changesRows |= CHANGES_ROWS.matcher(call.use().owner() + "." + name).matches() || isChangeByPanache(call);
+            if (STARTS.getOrDefault(call.owner(), Set.of()).contains(name)
+                    && !(commitsTells && name.startsWith("tell"))) {
                 reportStart(call, call.owner().getSimpleName() + "." + name, name);
             }
         }
@@ -202,5 +217,22 @@ final class TransactionCheck {
     /** Returns whether a call is in the callback of a {@code Synchronization} that runs after the transaction. */
     private static boolean isAfterCompletion(ReceiverWalk.Call call) {
         return call.in().getName().equals("afterCompletion");
+    }
+
+    private static boolean namesOnlyAJob(MethodBody body, ClassFile.Use target) {
+        List<String> sites = body.instructions().stream()
+                .filter(each -> Stream.ofNullable(each.lambda())
+                        .anyMatch(named -> named.owner().equals(target.owner())
+                                && named.method().equals(target.method())))
+                .map(each -> Objects.requireNonNull(each.use()).descriptor())
+                .toList();
+        return !sites.isEmpty() && sites.stream().allMatch(site -> site.contains(")Lio/muster/service/job/JobMethod"));
+    }
+
+    /** The entities and repositories of Quarkus inherit these methods. */
+    private static boolean isChangeByPanache(ReceiverWalk.Call call) {
+        return call.use().name().matches("persist.*|delete.*|update")
+                && CopyObjects.supertypes(call.owner()).stream()
+                        .anyMatch(type -> type.getName().startsWith("io.quarkus.hibernate.orm.panache."));
     }
 }

@@ -15,8 +15,9 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * A connection that behaves like those of Helidon's JPA. Each one joins the thread's transaction by itself, at its first
- * use, and always agrees to commit. It then refuses to end the transaction or to set a savepoint, and closes later.
+ * A connection that behaves like those of Helidon's JPA. Each one joins the thread's transaction by itself, at its
+ * first use, and always agrees to commit. It then refuses to end the transaction or to set a savepoint, and closes
+ * later.
  */
 public final class EnlistingConnection implements InvocationHandler {
     private static final Set<String> REFUSED = Set.of("commit", "rollback", "setSavepoint", "releaseSavepoint");

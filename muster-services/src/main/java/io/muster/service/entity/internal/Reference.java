@@ -13,6 +13,7 @@ import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.RequestKey;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WriteOutcomes;
+import io.muster.service.internal.sql.TransactionGuard;
 import io.muster.service.sharding.internal.ShardId;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationHandler;
@@ -196,7 +197,9 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         EntityRun turn = EntityRun.current();
         // A persisted method commits such a tell with its result.
         if (tell && !(method.rpc().persisted() && given == null && turn != null && turn.message() != null)) {
-            service.contexts().transactions().check("tell");
+            service.contexts()
+                    .transactions()
+                    .check(method.rpc().persisted() ? "tell" : TransactionGuard.BEST_EFFORT_TELL, "tell");
         }
         if (!tell || !method.rpc().persisted()) {
             service.contexts().gate().beforeWait();

@@ -5,6 +5,7 @@ import io.muster.service.internal.Driver;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,22 +55,23 @@ public final class CurrentTransaction {
     /**
      * Runs a listener once the transaction has committed or rolled back.
      *
-     * @param committing runs before a commit of JTA
-     * @return false if the transaction takes no listener, because it has begun to end or can only roll back
+     * @return a test of whether the transaction has begun to end; or null if the transaction takes no listener, because
+     *     it has begun to end or can only roll back
      */
-    public boolean afterCompletion(Runnable committing, Runnable listener) {
+    public @Nullable BooleanSupplier afterCompletion(Runnable listener) {
         if (key() instanceof Step step) {
-            return step.listeners.add(listener);
+            step.listeners.add(listener);
+            return () -> false;
         }
         try {
             if (container.get().active()) {
-                container.get().beforeCommit(committing);
+                BooleanSupplier ending = container.get().watchEnd();
                 container.get().afterCompletion(_ -> listener.run());
-                return true;
+                return ending;
             }
         } catch (RuntimeException e) {
             Driver.LOG.log(Level.DEBUG, "the transaction has refused a listener", e);
         }
-        return false;
+        return null;
     }
 }

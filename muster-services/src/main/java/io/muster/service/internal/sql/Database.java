@@ -15,8 +15,8 @@ public final class Database {
     static final String CREATE_TABLES = ServiceKeys.SQL_CREATE_TABLES.name();
 
     /** The cause and the remedy in the messages about a data source that does not join transactions. */
-    public static final String OUTSIDE_JTA =
-            "the connections of Muster's data source do not share a JTA transaction. Set muster.sql.data-source to the JTA data source of the persistence unit";
+    public static final String OUTSIDE_JTA = "the connections of Muster's data source do not share a JTA"
+            + " transaction. Set muster.sql.data-source to the JTA data source of the persistence unit";
 
     private final boolean createsTables;
     private volatile @Nullable DataSource source;

@@ -66,9 +66,9 @@ public interface SqlSteps {
     record Stalled(String reason) implements Result {}
 
     /**
-     * The step has had no effect in the database, and needs an operator. Its row holds the outcome of another operation,
-     * an execution with the same key has committed SQL and was then lost in a recovery, or it has met a {@link
-     * ParkingCause}.
+     * The step has had no effect in the database, and needs an operator. Its row holds the outcome of another
+     * operation, an execution with the same key has committed SQL and was then lost in a recovery, or it has met a
+     * {@link ParkingCause}.
      */
     record Parked(String reason) implements Result {}
 

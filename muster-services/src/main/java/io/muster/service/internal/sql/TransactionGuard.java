@@ -10,6 +10,9 @@ public record TransactionGuard(Database database) {
     /** The call that stands for a write of a bean which starts work. */
     public static final String WRITE = "write";
 
+    /** The call that stands for a tell which is not persisted. */
+    public static final String BEST_EFFORT_TELL = "best-effort tell";
+
     /** Throws if the calling thread is inside a transaction. {@code call} is the name of the method that it calls. */
     public void check(String call) {
         check(call, call);
@@ -38,6 +41,7 @@ public record TransactionGuard(Database database) {
             case "execute" -> remedy("start", outbox);
             case "publishAll" -> remedy("publish", outbox);
             case "tellAll" -> remedy("tell", outbox);
+            case BEST_EFFORT_TELL -> remedy("tell", outbox) + ", after adding persisted = true to the method";
             case WRITE -> "enqueue the write through " + outbox + ", after adding @Job to the write";
             default -> "enqueue through " + outbox + " a job that calls " + call;
         };

@@ -1,7 +1,5 @@
 package io.muster.service.internal.sql;
 
-import io.muster.service.internal.Driver;
-import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -16,7 +14,7 @@ final class TransactionProbe {
     /**
      * Runs the probe in the caller's transaction, or else in one of its own. It changes nothing.
      *
-     * @throws SQLException if the database does not answer
+     * @throws SQLException if the database or the transaction manager does not answer
      */
     static boolean joins(DataSource source, Database database) throws SQLException {
         if (database.inTransaction()) {
@@ -26,8 +24,7 @@ final class TransactionProbe {
         try {
             own = database.transactions().begin(TIMEOUT);
         } catch (Exception e) {
-            Driver.LOG.log(Level.DEBUG, "the transaction manager has begun no transaction", e);
-            return false;
+            throw new SQLException("the transaction manager has begun no transaction: " + e, e);
         }
         try (own) {
             return shares(source);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +72,13 @@ public interface Transactions {
      */
     void afterCompletion(Consumer<Boolean> committed);
 
-    /** Registers a listener that runs when the calling thread's transaction begins to commit. */
-    default void beforeCommit(Runnable listener) {}
+    /**
+     * Returns a test of whether the calling thread's transaction has begun to end. It works while the transaction is
+     * suspended, and before the listeners of {@link #afterCompletion} have run.
+     */
+    default BooleanSupplier watchEnd() {
+        return () -> false;
+    }
 
     /** Begins a transaction on the calling thread, which the container rolls back after a timeout. */
     default Open begin(Duration timeout) throws Exception {

@@ -20,16 +20,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps each hold until it is closed, and the transactions in which it was taken or closed have completed. The next
  * holder would otherwise read rows whose changes are not yet committed. A closed hold never blocks such a transaction,
- * which could not commit while it waits, and is refused to its thread while it is suspended. A semaphore with several permits guards no rows, so no
- * transaction keeps its holds.
+ * which could not commit while it waits, and is refused to its thread while it is suspended. A semaphore with several
+ * permits guards no rows, so no transaction keeps its holds.
  *
- * <p>Thread-safe: this object's monitor guards the nested classes. It is never held during a call of the cluster or of
- * the transaction manager.
+ * <p>Thread-safe: this object's monitor guards the nested classes. It is never held during a call of the cluster, or a
+ * call of the transaction manager that can wait.
  */
 final class TransactionHolds {
     private static final int HOLDERS_SHOWN = 5;
@@ -48,7 +49,7 @@ final class TransactionHolds {
         /** The thread on which the transaction has last used a lock. */
         volatile Thread thread = Thread.currentThread();
 
-        volatile boolean committing;
+        volatile BooleanSupplier ending = () -> false;
         boolean completed;
 
         void keep(Grant grant) {
@@ -138,12 +139,12 @@ final class TransactionHolds {
 
     /**
      * Throws if the caller would not see the rows that the lock guards, and could not wait for them either. An observer
-     * of the commit may run before this class learns of it.
+     * of the transaction's end may run before this class learns of it.
      */
     private static void refuseOutside(Grant grant, @Nullable Scope scope) {
         if (!grant.shared
                 && !grant.transactions.contains(scope)
-                && grant.transactions.stream().anyMatch(keeper -> !keeper.committing)) {
+                && grant.transactions.stream().anyMatch(keeper -> !keeper.ending.getAsBoolean())) {
             throw ParkingCause.refusal(
                     ServiceCodes.HOLD_PASSED_ON,
                     "the lock '" + Namespace.plain(grant.hold.name())
@@ -239,8 +240,11 @@ final class TransactionHolds {
             known.thread = Thread.currentThread();
             return known;
         }
-        if (!transaction.afterCompletion(() -> made.committing = true, () -> complete(key, made))) {
+        BooleanSupplier ending = transaction.afterCompletion(() -> complete(key, made));
+        if (ending == null) {
             complete(key, made);
+        } else {
+            made.ending = ending;
         }
         return made;
     }

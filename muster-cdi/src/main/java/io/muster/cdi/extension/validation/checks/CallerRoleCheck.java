@@ -85,8 +85,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                 || has(RETRY)
                 || isCached()
                 || (method instanceof Method named
-                        && (Roles.isLivenessCheck(type, named)
-                                || RepeatedWork.advice(type, named, "").isPresent()));
+                        && (Roles.isLivenessCheck(type, named) || RepeatedWork.isRepeated(type, named)));
     }
 
     /** Returns whether a call may be a step of a pipeline that repeats a write. */
@@ -127,11 +126,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                             + " that is a parameter of this method");
         }
         List<Site> path = call.site().path();
-        if (repeatable && !isWithoutKey(flow, path)) {
-            RepeatedWork.advice(type, named, callee)
-                    .filter(_ -> !RepeatedWork.usesResult(flow, call) && !RepeatedWork.passesOffset(flow, call))
-                    .ifPresent(advice -> warn.accept(DeploymentWarnings.RETRIED_WRITE, advice));
-        }
+        RepeatedWork.check(type, named, flow, call, warn);
         if (call.effect().write() && !(inRequest && new OptionBlocks(flow.sites()).innermost(path) < 0)) {
             // A key around the whole pipeline is gone when a later attempt begins on another thread.
             IntStream.range(0, path.size() - 1)
@@ -224,15 +219,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
         });
     }
 
-    private static boolean isWithoutKey(DataFlow flow, List<Site> path) {
-        return path.stream().anyMatch(step -> {
-            List<Instruction> code = flow.sites().around(step);
-            return code.stream().anyMatch(each -> isOption(each, "withoutKey"))
-                    && isOption(code.get(step.index()), "run|call");
-        });
-    }
-
-    private static boolean isOption(Instruction instruction, String names) {
+    static boolean isOption(Instruction instruction, String names) {
         ClassFile.Use use = instruction.use();
         return use != null
                 && use.owner().replace('/', '.').equals(CallOptions.class.getName())

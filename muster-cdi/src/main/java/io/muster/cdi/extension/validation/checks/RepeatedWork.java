@@ -7,15 +7,18 @@ import io.muster.cdi.Job;
 import io.muster.cdi.TopicConsumer;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.validation.flow.CallChain.Site;
+import io.muster.cdi.extension.validation.flow.CallTable;
 import io.muster.cdi.extension.validation.flow.CopyObjects;
 import io.muster.cdi.extension.validation.flow.DataFlow;
 import io.muster.cdi.extension.validation.flow.Trace;
+import io.muster.codes.DeploymentWarnings;
 import java.lang.annotation.Annotation;
 import java.lang.classfile.Opcode;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -53,8 +56,22 @@ public final class RepeatedWork {
         }
     }
 
+    static boolean isRepeated(Class<?> bean, Method method) {
+        return advice(bean, method, "").isPresent();
+    }
+
+    /** Reports, as a code and a text, a call that each attempt of a method would apply again. */
+    static void check(Class<?> bean, Method method, DataFlow flow, Trace.Call call, BiConsumer<String, String> warn) {
+        advice(bean, method, call.effect().where())
+                .filter(_ -> call.effect().write()
+                        && !decidesKey(flow, call)
+                        && !usesResult(flow, call)
+                        && !passesOffset(flow, call))
+                .ifPresent(text -> warn.accept(DeploymentWarnings.RETRIED_WRITE, text));
+    }
+
     /** Returns why Muster repeats a method and which key its write needs, or empty if it does not. */
-    static Optional<String> advice(Class<?> bean, Method method, String write) {
+    private static Optional<String> advice(Class<?> bean, Method method, String write) {
         Job job = method.getAnnotation(Job.class);
         Activity activity = method.getAnnotation(Activity.class);
         TopicConsumer consumer = method.getAnnotation(TopicConsumer.class);
@@ -77,8 +94,40 @@ public final class RepeatedWork {
                 + " If a repetition is harmless, use CallOptions.withoutKey()");
     }
 
+    /**
+     * Returns whether a write is inside a block that gives it a lasting key, or says that it needs none. Options that
+     * another method has made count as such.
+     */
+    private static boolean decidesKey(DataFlow flow, Trace.Call call) {
+        return call.site().path().stream().anyMatch(step -> {
+            List<Instruction> code = flow.sites().around(step);
+            List<Instruction> before = code.subList(0, step.index());
+            int made = IntStream.range(0, before.size())
+                    .filter(at ->
+                            CallerRoleCheck.isOption(before.get(at), "key|optionalKey|withoutKey|within|reading.*"))
+                    .max()
+                    .orElse(-1);
+            return CallerRoleCheck.isOption(code.get(step.index()), "run|call")
+                    && (made < 0
+                            || (CallerRoleCheck.isOption(before.get(made), ".*[kK]ey")
+                                    && statementBefore(code, made).noneMatch(RepeatedWork::draws)));
+        });
+    }
+
+    private static boolean draws(Instruction instruction) {
+        ClassFile.Use use = instruction.use();
+        return use != null
+                && (use.name().equals("randomUUID")
+                        || CallTable.verdict(use.owner(), use.method()).alwaysDiffers());
+    }
+
+    /** Returns the instructions that precede one in its statement, from the last to the first. */
+    private static Stream<Instruction> statementBefore(List<Instruction> code, int index) {
+        return code.subList(0, index).reversed().stream().takeWhile(each -> !endsStatement(each));
+    }
+
     /** Returns whether the caller of a write uses its result, which may tell it of an earlier attempt. */
-    static boolean usesResult(DataFlow flow, Trace.Call call) {
+    private static boolean usesResult(DataFlow flow, Trace.Call call) {
         if (call.effect().method().getReturnType() == void.class) {
             return false;
         }
@@ -112,7 +161,7 @@ public final class RepeatedWork {
     }
 
     /** Returns whether a write gets the offset of a message, by which it can recognize a repetition. */
-    static boolean passesOffset(DataFlow flow, Trace.Call call) {
+    private static boolean passesOffset(DataFlow flow, Trace.Call call) {
         return call.effect().method().getParameterCount() > 0
                 && call.site().path().stream().anyMatch(step -> {
                     List<Instruction> code = flow.sites().around(step);
@@ -121,8 +170,7 @@ public final class RepeatedWork {
                             .mapToObj(code::get)
                             .filter(each -> each.is(Opcode.Kind.STORE))
                             .toList();
-                    return code.subList(0, step.index()).reversed().stream()
-                            .takeWhile(each -> !endsStatement(each))
+                    return statementBefore(code, step.index())
                             .anyMatch(
                                     each -> readsOffset(each) || stores.stream().anyMatch(store -> loads(each, store)));
                 });
@@ -140,6 +188,7 @@ public final class RepeatedWork {
     private static boolean endsStatement(Instruction instruction) {
         ClassFile.Use use = instruction.use();
         return instruction.is(Opcode.Kind.STORE)
+                || instruction.opcode() == Opcode.POP
                 || (use != null
                         && use.descriptor().endsWith(")V")
                         && !use.name().equals("<init>"));
