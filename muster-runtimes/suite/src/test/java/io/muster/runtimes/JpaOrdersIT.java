@@ -80,11 +80,10 @@ class JpaOrdersIT {
 
     private void run(Platform runtime) throws IOException {
         database = PostgresServer.start();
-        query(
-                "create table orders (id varchar primary key);"
-                        + " create table payments (id varchar primary key, purpose varchar not null);"
-                        + " create table purchases (id varchar primary key,"
-                        + " seat varchar unique deferrable initially deferred)");
+        query("create table orders (id varchar primary key);"
+                + " create table payments (id varchar primary key, purpose varchar not null);"
+                + " create table purchases (id varchar primary key,"
+                + " seat varchar unique deferrable initially deferred)");
         Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target/runs")), runtime + "-JPA-");
         server = new Server(runtime, Path.of(System.getProperty("java.home")), "n1", directory);
         server.useDatabase(database.jdbcUrl());
