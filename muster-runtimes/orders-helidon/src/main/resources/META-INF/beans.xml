@@ -1,2 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<beans xmlns="https://jakarta.ee/xml/ns/jakartaee" version="4.0" bean-discovery-mode="annotated"/>
+<beans xmlns="https://jakarta.ee/xml/ns/jakartaee" version="4.0" bean-discovery-mode="all">
+  <!-- The provider is a @Singleton, which alone does not make a bean. -->
+  <trim/>
+</beans>

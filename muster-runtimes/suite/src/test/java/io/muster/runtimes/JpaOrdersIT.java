@@ -178,8 +178,7 @@ class JpaOrdersIT {
         Supplier<List<String>> tickets =
                 () -> sorted(query("select substr(purpose, 8) from payments where purpose ~ '^ticket'"), List.of());
         Await.until(
-                () -> "the seats and tickets of " + rows + ", not " + server.call("buyers", "-") + " and "
-                        + tickets.get(),
+                "the seats and tickets of " + rows,
                 TIMEOUT,
                 () -> server.call("buyers", "-").equals(rows.toString())
                         && tickets.get().equals(sorted(rows, List.of())));

@@ -205,6 +205,7 @@ enum Platform {
     private static String libertyDatabase(String url) {
         return """
                 <featureManager><feature>persistence-3.1</feature></featureManager>
+                <executor coreThreads="30"/>
                 <dataSource id="DefaultDataSource" type="javax.sql.ConnectionPoolDataSource">
                   <jdbcDriver><library><file name="%s"/></library></jdbcDriver>
                   <properties.postgresql URL="%s"/>

@@ -12,6 +12,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -36,27 +38,35 @@ public final class PersistenceUnits implements InvocationHandler {
 
     /** Adds the wrapper if Helidon's JPA is present. {@code name} is that of Muster's data source, or null. */
     public static void add(AfterBeanDiscovery event, BeanContainer container, @Nullable String name) {
-        providerType().filter(type -> !container.getBeans(type).isEmpty()).ifPresent(type -> {
-            Bean<?> own = container.resolve(container.getBeans(type));
-            event.addBean()
-                    .beanClass(PersistenceUnits.class)
-                    .types(type, Object.class)
-                    .scope(Singleton.class)
-                    .alternative(true)
-                    .priority(Integer.MAX_VALUE)
-                    .createWith(_ -> Proxy.newProxyInstance(
-                            type.getClassLoader(),
-                            new Class<?>[] {type},
-                            new PersistenceUnits(
-                                    container.getReference(own, type, container.createCreationalContext(own)),
-                                    name,
-                                    SharedConnections.find(container))));
-        });
+        providerType()
+                .ifPresent(type -> event.addBean()
+                        .beanClass(PersistenceUnits.class)
+                        .types(type, Object.class)
+                        .scope(Singleton.class)
+                        .alternative(true)
+                        .priority(Integer.MAX_VALUE)
+                        .createWith(_ -> {
+                            Bean<?> own = container.resolve(wrapped(container, type));
+                            Object provider = container.getReference(own, type, container.createCreationalContext(own));
+                            return Proxy.newProxyInstance(
+                                    type.getClassLoader(),
+                                    new Class<?>[] {type},
+                                    new PersistenceUnits(provider, name, SharedConnections.find(container)));
+                        }));
+    }
+
+    /** Returns the other providers. They are complete only once all extensions have added their beans. */
+    private static Set<Bean<?>> wrapped(BeanContainer container, Class<?> type) {
+        return container.getBeans(type).stream()
+                .filter(bean -> bean.getBeanClass() != PersistenceUnits.class)
+                .collect(Collectors.toSet());
     }
 
     /** Returns Muster's data source as its persistence unit has it, or empty without the wrapper or without JTA. */
     public static Optional<DataSource> shared(BeanContainer container, @Nullable String name) {
-        Class<?> type = providerType().orElse(null);
+        Class<?> type = providerType()
+                .filter(each -> !wrapped(container, each).isEmpty())
+                .orElse(null);
         Instance<?> bean = type == null ? null : container.createInstance().select(type);
         if (type == null
                 || bean == null
