@@ -1,6 +1,7 @@
 package io.muster.example;
 
 import io.muster.MusterException;
+import io.muster.cdi.CallOptions;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
@@ -88,7 +89,9 @@ public class Partner {
     /** Takes the charge of an invoice with an idempotency key. */
     void charge(String key, String invoice, long cents) throws IOException {
         connect();
-        store.append(REQUESTS + invoice, URLEncoder.encode(key, StandardCharsets.UTF_8) + "=" + cents);
+        String request = URLEncoder.encode(key, StandardCharsets.UTF_8) + "=" + cents;
+        // The partner records every request, also one that a job repeats.
+        CallOptions.withoutKey().run(() -> store.append(REQUESTS + invoice, request));
         if (isSet(SILENT)) {
             throw new SocketTimeoutException("the payment partner did not answer");
         }

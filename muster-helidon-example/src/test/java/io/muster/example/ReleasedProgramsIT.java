@@ -82,7 +82,9 @@ class ReleasedProgramsIT {
             "WorkflowBindingTest");
 
     /** The tests, as {@code Class#method}, that expect what has changed, each with its step in the changelog. */
-    private static final Map<String, String> CHANGED = Map.of();
+    private static final Map<String, String> CHANGED = Map.of(
+            "HostNameTest#productionNodeWithAChangedHostNameRequiresAConfiguredId",
+            "none: muster.node.id defaults to the stored id");
 
     /** This test was written for SmallRye Config, and does not deploy with the Helidon Config of this module. */
     private static final String NEEDS_SMALLRYE =
@@ -116,6 +118,12 @@ class ReleasedProgramsIT {
         }
         Files.createDirectories(root.resolve(CLI).getParent());
         Files.copy(Path.of("..", CLI), root.resolve(CLI));
+        // The changelog's step for MUSTER-1143.
+        Path partner = root.resolve(EXAMPLE).resolve("src/main/java/io/muster/example/Partner.java");
+        Files.writeString(
+                partner,
+                Files.readString(partner)
+                        .replaceAll("(store\\.append\\(.*);", "io.muster.cdi.CallOptions.withoutKey().run(() -> $1);"));
         ReleasedProgram example = ReleasedProgram.compile(root.resolve(EXAMPLE));
         example.jarWithLibraries(EXAMPLE, "io.muster.example.Main");
         example.test(leftOut());
