@@ -1,9 +1,11 @@
 package io.muster.example;
 
+import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
 import jakarta.enterprise.inject.spi.Extension;
 import jakarta.enterprise.inject.spi.ProcessAnnotatedType;
+import jakarta.enterprise.inject.spi.configurator.AnnotatedMethodConfigurator;
 import java.util.Set;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -35,8 +37,10 @@ public class PaymentsExtension implements Extension {
         }
     }
 
-    void offerWithDatabase(@Observes ProcessAnnotatedType<?> event) {
+    void offerWithDatabase(@Observes @Priority(0) ProcessAnnotatedType<?> event) {
         if (!database && WITH_DATABASE.contains(event.getAnnotatedType().getJavaClass())) {
+            // Muster's extension cannot see a veto, and would still run a group for the replicated bean.
+            event.configureAnnotatedType().removeAll().methods().forEach(AnnotatedMethodConfigurator::removeAll);
             event.veto();
         }
     }

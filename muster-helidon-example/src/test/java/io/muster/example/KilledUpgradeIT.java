@@ -80,7 +80,7 @@ class KilledUpgradeIT {
     @Test
     void theSameExampleServesEveryAcknowledgedWriteAtOnce() throws Exception {
         Path sources = directory.resolve("sources");
-        GitHistory.extract(Releases.PREVIOUS, EXAMPLE, sources);
+        ReleasedExample.extractUpgraded(sources);
         Path upgraded =
                 ReleasedProgram.compile(sources.resolve(EXAMPLE)).jarWithLibraries(EXAMPLE, "io.muster.example.Main");
         assertEquals("", killAndUpgrade(Releases.PREVIOUS, upgraded));

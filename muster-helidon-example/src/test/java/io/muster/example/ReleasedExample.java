@@ -67,4 +67,14 @@ final class ReleasedExample {
         }
         return command;
     }
+
+    /** Extracts the example of the previous release, and follows the changelog's step for MUSTER-1143. */
+    static void extractUpgraded(Path root) throws IOException, InterruptedException {
+        GitHistory.extract(Releases.PREVIOUS, "muster-helidon-example", root);
+        Path partner = root.resolve("muster-helidon-example/src/main/java/io/muster/example/Partner.java");
+        Files.writeString(
+                partner,
+                Files.readString(partner)
+                        .replaceAll("(store\\.append\\(.*);", "io.muster.cdi.CallOptions.withoutKey().run(() -> $1);"));
+    }
 }

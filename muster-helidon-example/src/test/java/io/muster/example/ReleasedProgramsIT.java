@@ -112,18 +112,12 @@ class ReleasedProgramsIT {
 
     @Test
     void theExamplePassesItsOwnTests() throws Exception {
-        GitHistory.extract(Releases.PREVIOUS, EXAMPLE, root);
+        ReleasedExample.extractUpgraded(root);
         for (String source : NOT_PROGRAMS) {
             Files.deleteIfExists(root.resolve(EXAMPLE).resolve("src/test/java").resolve(source));
         }
         Files.createDirectories(root.resolve(CLI).getParent());
         Files.copy(Path.of("..", CLI), root.resolve(CLI));
-        // The changelog's step for MUSTER-1143.
-        Path partner = root.resolve(EXAMPLE).resolve("src/main/java/io/muster/example/Partner.java");
-        Files.writeString(
-                partner,
-                Files.readString(partner)
-                        .replaceAll("(store\\.append\\(.*);", "io.muster.cdi.CallOptions.withoutKey().run(() -> $1);"));
         ReleasedProgram example = ReleasedProgram.compile(root.resolve(EXAMPLE));
         example.jarWithLibraries(EXAMPLE, "io.muster.example.Main");
         example.test(leftOut());
