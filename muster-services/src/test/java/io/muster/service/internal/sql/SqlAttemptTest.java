@@ -24,7 +24,7 @@ class SqlAttemptTest {
             throw new SQLException("the connection is closed", "08003");
         });
         return new SqlAttempt(null, Duration.ofSeconds(30))
-                .perform(new EffectTables(closed), "step", null, connection -> {
+                .perform(new EffectTables(closed), "step", JdbcStepsTest.step(1, "step"), connection -> {
                     throw new SQLException("the error of the work", state);
                 });
     }
