@@ -25,7 +25,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -81,16 +80,30 @@ final class CatalogLeader {
                         && parts.context().alive(member.key()));
     }
 
-    /** Returns the {@link CatalogView.Votes#candidates}. A new member whose build lacks a group is never ready. */
+    /**
+     * Returns the {@link CatalogView.Votes#candidates}. A new member whose build lacks a group is never ready, so it
+     * only fills a vacancy, such as its own after a loss of data.
+     */
     Map<Long, Boolean> candidates(Map<Long, MemberReport> reports) {
-        return reports.entrySet().stream()
-                .filter(each -> !each.getValue().joining()
-                        || cluster().groups().values().stream()
-                                .noneMatch(group -> group.state() == StaticGroup.State.ACTIVE
-                                        && !each.getValue().groups().contains(group.id())
-                                        && !each.getValue().retired().contains(group.id())))
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, each -> each.getValue().joining()));
+        Map<Long, Boolean> candidates = new TreeMap<>();
+        int vacancies = parts.clusterSize() - voters().size();
+        for (Membership.Member member : catalog.status().membership().members()) {
+            MemberReport report = reports.get(member.key());
+            if (report != null
+                    && member.standing() == Membership.Standing.LEARNER
+                    && MemberAlignment.votes(member)
+                    && (!report.joining() || hasAllGroups(report) || vacancies-- > 0)) {
+                candidates.put(member.key(), report.joining());
+            }
+        }
+        return candidates;
+    }
+
+    private boolean hasAllGroups(MemberReport report) {
+        return cluster().groups().values().stream()
+                .allMatch(group -> group.state() != StaticGroup.State.ACTIVE
+                        || report.groups().contains(group.id())
+                        || report.retired().contains(group.id()));
     }
 
     /** Records the groups that exist, and the size. {@code reports} has those of all members. */
