@@ -1,8 +1,6 @@
 package io.muster.service.internal;
 
 import io.muster.codes.ServiceCodes;
-import io.muster.service.internal.sql.Database;
-import io.muster.service.internal.sql.TransactionGuard;
 import io.muster.spi.ContextCarrier;
 import io.muster.spi.Tracer;
 import java.lang.System.Logger.Level;
@@ -31,7 +29,7 @@ public final class CallContexts {
 
     private final WorkGate gate = new WorkGate();
     private volatile @Nullable Scope scope;
-    private volatile TransactionGuard guard = new TransactionGuard(new Database());
+    private volatile StartGuard guard = (_, _) -> {};
     private volatile @Nullable PendingStarts pendingStarts;
     private volatile @Nullable PendingStarts writeBacklogs;
 
@@ -124,12 +122,12 @@ public final class CallContexts {
     }
 
     /** Sets the guard of the calls that start work. */
-    public void use(TransactionGuard next) {
+    public void use(StartGuard next) {
         guard = next;
     }
 
     /** Returns the guard that each call which starts work must pass. */
-    public TransactionGuard transactions() {
+    public StartGuard transactions() {
         return guard;
     }
 

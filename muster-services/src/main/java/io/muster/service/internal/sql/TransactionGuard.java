@@ -1,24 +1,20 @@
 package io.muster.service.internal.sql;
 
 import io.muster.codes.ServiceCodes;
+import io.muster.service.internal.StartGuard;
 
 /**
  * Refuses to start work inside a transaction or an SQL step. Such work would begin before the commit, and also run
  * after a rollback. An application without a database has no outbox, and is not refused.
  */
-public record TransactionGuard(Database database) {
+public record TransactionGuard(Database database) implements StartGuard {
     /** The call that stands for a write of a bean which starts work. */
     public static final String WRITE = "write";
 
     /** The call that stands for a tell which is not persisted. */
     public static final String BEST_EFFORT_TELL = "best-effort tell";
 
-    /** Throws if the calling thread is inside a transaction. {@code call} is the name of the method that it calls. */
-    public void check(String call) {
-        check(call, call);
-    }
-
-    /** Like {@link #check(String)}, with the name of the call for the message. */
+    @Override
     public void check(String call, String shown) {
         if (!database.exists()) {
             return;

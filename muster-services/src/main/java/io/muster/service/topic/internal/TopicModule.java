@@ -12,12 +12,12 @@ import io.muster.service.internal.Evictable;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
+import io.muster.service.internal.StartGuard;
 import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.backlog.Backlog;
 import io.muster.service.internal.backlog.BacklogHandler;
 import io.muster.service.internal.backlog.BacklogRelay;
 import io.muster.service.internal.backlog.Destination;
-import io.muster.service.internal.sql.TransactionGuard;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockService;
@@ -57,7 +57,7 @@ public final class TopicModule implements ServiceModule, Topics, Evictable.Sourc
             TopicSpace space,
             Consumers consumers,
             TransientHub hub,
-            TransactionGuard transactions) {}
+            StartGuard transactions) {}
 
     /** Creates the module; the locks must have started before it. */
     public TopicModule(Supplier<LockService> locks, Stalls stalls, CallContexts contexts) {
