@@ -2,11 +2,11 @@ package io.muster.cdi.service;
 
 import io.muster.cdi.ClusterEntity;
 import io.muster.cdi.Job;
+import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.InjectionSite;
 import io.muster.cdi.extension.model.Overrides;
-import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
@@ -83,8 +83,8 @@ final class JobBinding implements ServiceBinding {
         if (bean.isAnnotationPresent(Workflow.class) || bean.isAnnotationPresent(ClusterEntity.class)) {
             return "is a job in a workflow or an entity. Move it to another bean";
         }
-        if (Stereotypes.isReplicated(bean) && !WriteAnnotations.isWrite(method)) {
-            return "is a job in a replicated bean, but no write. Add @Replicated to it, or move it to another bean";
+        if (bean.isAnnotationPresent(Replicated.class) && !WriteAnnotations.isWrite(method)) {
+            return "is a job in a replicated bean, but no write. Add @Write to it, or move it elsewhere";
         }
         boolean overloaded = all.stream()
                 .anyMatch(other -> other.getName().equals(method.getName())

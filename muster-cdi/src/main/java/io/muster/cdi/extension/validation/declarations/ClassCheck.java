@@ -2,6 +2,7 @@ package io.muster.cdi.extension.validation.declarations;
 
 import io.muster.cdi.Activity;
 import io.muster.cdi.ClusterEntity;
+import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.Write;
@@ -257,7 +258,7 @@ final class ClassCheck {
     }
 
     /**
-     * Reports entity, workflow and activity annotations in a class with a {@code @Replicated} method. The services
+     * Reports entity, workflow, activity and job annotations in a class with a {@code @Replicated} method. The services
      * themselves look only for {@code @Replicated} on the class.
      */
     private void serviceAnnotations() {
@@ -274,6 +275,12 @@ final class ClassCheck {
                         DeploymentErrors.ACTIVITY_MISPLACED,
                         at(method),
                         "is an activity in a replicated bean. Move it to another bean");
+            }
+            if (method.isAnnotationPresent(Job.class) && !WriteAnnotations.isWrite(method.getJavaMember())) {
+                problems.error(
+                        DeploymentErrors.JOB_MISPLACED,
+                        at(method),
+                        "is a job in a replicated bean, but no write. Add @Replicated to it, or move it elsewhere");
             }
         }
     }
