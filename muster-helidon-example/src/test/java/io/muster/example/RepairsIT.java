@@ -109,6 +109,7 @@ class RepairsIT {
         try (PostgresServer postgres = PostgresServer.start();
                 ProcessCluster cluster = ProcessCluster.start(
                         1, directory, ExampleNodes.command(ACCESS, "-Dexample.jdbc.url=" + postgres.jdbcUrl()))) {
+            cluster.awaitReady();
             NodeClient http = cluster.node("n1").http();
 
             assertEquals(
